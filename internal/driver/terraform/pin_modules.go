@@ -18,28 +18,37 @@ import (
 )
 
 // installModules lets the tool download the modules, and exchanges those that differ from their pins, until none is left. Callers come
-// first, because their version decides which modules they call. variables are Terragrunt's flags. It returns the output of the tool.
+// first, because their version decides which modules they call. variables are Terragrunt's flags. It returns the errors that the tool prints.
 func (p *pinning) installModules(ctx context.Context, variables []string) (string, error) {
 	c := *p.cli
 	c.extra.variables = variables
-	args := append([]string{"-no-color", "-update=false"}, c.variableFlags("get")...)
 	for {
-		var output tailBuffer
-		_, getErr := c.run(ctx, step{name: "get", args: args, quiet: true, progress: &output})
+		got, getErr := c.get(ctx, c.variableFlags("get"))
+		_, _ = io.WriteString(c.unit.Log, got.downloads)
 		modules, _ := p.installed() // resolve reports an error
 		differing := p.differing(modules)
-		// The newest version of a module may be broken, so an error counts only when no pin is left to cure it.
+		// The newest version of a module may be broken, or reject the arguments of its call. An error counts once no pin is left to cure it.
 		if len(differing) == 0 || ctx.Err() != nil {
-			_, _ = io.WriteString(c.unit.Log, output.String())
-			return output.String(), getErr
+			_, _ = io.WriteString(c.unit.Log, got.diagnostics)
+			return got.diagnostics, getErr
 		}
-		if err := p.exchangeAll(ctx, differing); err != nil {
+		if err := errors.Join(p.exchangeAll(ctx, differing), clearReport(c.unit)); err != nil { // the report has the output of a failed get
 			return "", &driver.Error{Op: "pin the modules", Err: err}
 		}
-		if err := clearReport(c.unit); err != nil { // it has the output of a failed get
-			return "", err
-		}
 	}
+}
+
+// getOutput is the output of the command get. Its downloads are not redacted.
+type getOutput struct{ downloads, diagnostics string }
+
+// get downloads the modules that are not installed yet. The manifest lists them also if it fails.
+func (c *cli) get(ctx context.Context, flags []string) (getOutput, error) {
+	var stdout, stderr tailBuffer
+	_, err := c.run(ctx, step{name: "get", args: append([]string{"-no-color", "-update=false"}, flags...), quiet: true, stdout: &stdout, progress: &stderr})
+	if err != nil {
+		_ = config.CompleteManifest(c.dataDir(), stdout.String()) // without it, no pin cures the error
+	}
+	return getOutput{downloads: stdout.String(), diagnostics: stderr.String()}, err
 }
 
 // differing returns the modules to exchange next: those that differ from their pins and were not tried yet, without the ones that they call.
@@ -66,28 +75,19 @@ func isCaller(caller, path string) bool {
 	return strings.HasPrefix(path, caller+".") || (caller == driver.RootModule && path != caller)
 }
 
-// exchangeAll downloads the pinned versions of some modules with a scratch root module, and puts them in the place of the installed ones.
-// The tool does the download, so that it has the same credentials and mirrors as any other.
+// exchangeAll puts the pinned versions of some modules in the place of the installed ones, and records each attempt.
 func (p *pinning) exchangeAll(ctx context.Context, modules map[string]remoteModule) error {
 	paths := slices.Sorted(maps.Keys(modules))
-	nameOf := func(i int) string { return fmt.Sprint("pinned", i) }
-	blocks := map[string]map[string]string{}
+	labelOf := func(i int) string { return fmt.Sprint("pinned", i) }
+	blocks := map[string]moduleBlock{}
 	for i, path := range paths {
 		m := modules[path]
-		pin, _ := p.pinOf(path, m)
-		e := exchange{pinned: pin, newest: m.ModuleVersion}
-		switch {
+		switch pin, _ := p.pinOf(path, m); {
 		case m.fromRegistry:
-			blocks[nameOf(i)] = map[string]string{"source": m.source, "version": pin.Version}
+			blocks[labelOf(i)] = moduleBlock{Source: m.source, Version: pin.Version}
 		case pin.Commit != "":
-			blocks[nameOf(i)] = map[string]string{"source": config.ParseSourceAddress(m.source).At(pin.Commit).String()}
-		default:
-			e.failure = "no Git commit of it is recorded"
+			blocks[labelOf(i)] = moduleBlock{Source: config.ParseSourceAddress(m.source).At(pin.Commit).String()}
 		}
-		p.exchanges[path] = e
-	}
-	if len(blocks) == 0 {
-		return nil
 	}
 	scratch := filepath.Join(p.cli.dataDir(), "pinned")
 	defer func() { _ = os.RemoveAll(scratch) }()
@@ -96,22 +96,36 @@ func (p *pinning) exchangeAll(ctx context.Context, modules map[string]remoteModu
 		return err
 	}
 	for i, path := range paths {
-		e := p.exchanges[path]
-		if m, found := downloaded[nameOf(i)]; found {
+		pin, _ := p.pinOf(path, modules[path])
+		e := exchange{pinned: pin, newest: modules[path].ModuleVersion}
+		switch m, found := downloaded[labelOf(i)]; {
+		case found:
 			err = errors.Join(err, p.replace(path, m, filepath.Join(scratch, scratchDataDir, config.ModulesDir, m.Key)))
-			continue
+		case blocks[labelOf(i)].Source == "":
+			e.failure = "no Git commit of it is recorded"
+		default:
+			e.failure = "its download failed"
 		}
-		e.failure = cmp.Or(e.failure, "its download failed")
 		p.exchanges[path] = e
 	}
 	return err
 }
 
+// A moduleBlock calls one version of a module.
+type moduleBlock struct {
+	Source  string `json:"source"`
+	Version string `json:"version,omitzero"`
+}
+
 // scratchDataDir is the data directory of the scratch root module.
 const scratchDataDir = ".terraform"
 
-// downloadModules writes a root module with some module blocks to dir, and returns the modules that the tool could download for it.
-func (c *cli) downloadModules(ctx context.Context, dir string, blocks map[string]map[string]string) (map[string]config.InstalledModule, error) {
+// downloadModules writes a scratch root module with some blocks to dir, and returns the modules that the tool could download for it, by
+// label. So the download has the same credentials and mirrors as any other.
+func (c *cli) downloadModules(ctx context.Context, dir string, blocks map[string]moduleBlock) (map[string]config.InstalledModule, error) {
+	if len(blocks) == 0 {
+		return nil, nil
+	}
 	text, err := json.Marshal(map[string]any{"module": blocks})
 	if err := errors.Join(err, os.MkdirAll(dir, privateDir), os.WriteFile(filepath.Join(dir, "main.tf.json"), text, privateFile)); err != nil {
 		return nil, err
@@ -119,16 +133,11 @@ func (c *cli) downloadModules(ctx context.Context, dir string, blocks map[string
 	scratch := *c
 	scratch.dir = dir
 	scratch.unit.ReportDir = ""
-	var output tailBuffer
-	env := []string{"TF_DATA_DIR=" + scratchDataDir, "TF_CLI_ARGS=", "TF_CLI_ARGS_get="}
-	// The blocks have no arguments, so get may fail although it has downloaded every module.
-	_, _ = scratch.run(ctx, step{name: "get", args: []string{"-no-color"}, env: env, quiet: true, progress: &output})
-	downloaded, err := config.InstalledModules(dir, filepath.Join(dir, scratchDataDir))
-	for name := range blocks {
-		if _, found := downloaded[name]; !found {
-			c.note("The download of a pinned module failed:\n" + output.String())
-			break
-		}
+	scratch.env = slices.Concat(c.env, []string{"TF_DATA_DIR=" + scratchDataDir, "TF_CLI_ARGS=", "TF_CLI_ARGS_get="})
+	got, _ := scratch.get(ctx, nil) // the blocks have no arguments, so it may fail although it has downloaded every module
+	downloaded, err := config.InstalledModules(dir, scratch.dataDir())
+	if slices.ContainsFunc(slices.Collect(maps.Keys(blocks)), func(label string) bool { return downloaded[label].Dir == "" }) {
+		c.note("The download of a pinned module failed:\n" + got.diagnostics)
 	}
 	return downloaded, errors.Join(err, ctx.Err())
 }

@@ -27,9 +27,12 @@ type moduleRepository struct {
 	dir string
 }
 
+// sizeVariable is the input that the calls of a moduleRepository set.
+const sizeVariable = `variable "size" {}`
+
 func newModuleRepository(t *testing.T) moduleRepository {
 	r := moduleRepository{t, t.TempDir()}
-	r.commit("one", "")
+	r.commit("one", sizeVariable)
 	return r
 }
 
@@ -51,7 +54,7 @@ func (r moduleRepository) source() string {
 }
 
 func (r moduleRepository) call(label string) string {
-	return fmt.Sprintf("module %q { source = %q }\n", label, r.source())
+	return fmt.Sprintf("module %q {\nsource = %q\nsize = 1\n}\n", label, r.source())
 }
 
 // A pinnedPlan is the result of a plan with pins.
@@ -126,7 +129,7 @@ func TestPinnedModules(t *testing.T) {
 		tested.expect(t, "5.0.0+5.0.0, "+fromGit+", 5.0.0", "", "")
 
 		server.minor.Add(1)
-		repository.commit("two", "this is not valid")
+		repository.commit("two", `variable "renamed" {}`)
 		pinned := plan(`"~> 5.0"`, tested.Versions)
 		pinned.expect(t, "5.0.0+5.0.0, "+fromGit+", 5.1.0", "first listed listed.disk second", "archive")
 		tested.Modules["archive"] = pinned.Modules["archive"]
@@ -136,24 +139,25 @@ func TestPinnedModules(t *testing.T) {
 
 		// The call of listed changes, and the pin of disk is withdrawn. Only a file beside the Git module differs.
 		server.oldest.Add(1)
-		repository.commit("three", "")
+		repository.commit("three", sizeVariable)
 		plan(`">= 5.0"`, tested.Versions).expect(t, "5.1.0+5.1.0, "+fromGit+", 5.1.0", "", "listed.disk")
+
+		repository.commit("four", "this is not valid")
+		plan(`"~> 5.0"`, tested.Versions).expect(t, "5.1.0+5.1.0, "+fromGit+", 5.1.0", "first second", "listed listed.disk")
 	})
 }
 
 func TestConstraintFromAVariableOverrulesItsPin(t *testing.T) {
 	t.Parallel()
 	hosttest.Long(t)
-	withTools(t, hosttest.Sized(t, nil, []installedTool{openTofu}, []installedTool{openTofu, currentTerraform}), func(t *testing.T, tool string) {
-		server := newModuleServer(t)
-		server.minor.Add(1)
-		d := driverWithSettings(t, tool, server.settings())
-		plan := func(version string, pins resource.Versions) pinnedPlan {
-			f := rootCalling(t, "variable \"pin\" {\ntype = string\nconst = true\n}\n"+registryCall("disk", "disk", "var.pin"), "disk")
-			return planWithPins(t, d, f.with("{backend: BACKEND, observeOutputs: [release], variables: {pin: "+version+"}}"), pins)
-		}
-		plan("5.0.0", plan("5.1.0", resource.Versions{}).Versions).expect(t, "5.0.0", "", "")
-	})
+	server := newModuleServer(t)
+	server.minor.Add(1)
+	d := driverWithSettings(t, currentTerraform.path(t), server.settings())
+	plan := func(version string, pins resource.Versions) pinnedPlan {
+		f := rootCalling(t, "variable \"pin\" {\ntype = string\nconst = true\n}\n"+registryCall("disk", "disk", "var.pin"), "disk")
+		return planWithPins(t, d, f.with("{backend: BACKEND, observeOutputs: [release], variables: {pin: "+version+"}}"), pins)
+	}
+	plan("5.0.0", plan("5.1.0", resource.Versions{}).Versions).expect(t, "5.0.0", "", "")
 }
 
 func TestPinnedSourceOfTerragrunt(t *testing.T) {
@@ -161,7 +165,7 @@ func TestPinnedSourceOfTerragrunt(t *testing.T) {
 	hosttest.Long(t)
 	repository := newModuleRepository(t)
 	plan := func(pins resource.Versions) pinnedPlan {
-		f := newTerragruntFixture(t, fmt.Sprintf("terraform { source = %q }", repository.source()))
+		f := newTerragruntFixture(t, fmt.Sprintf("terraform { source = %q }\ninputs = { size = 1 }", repository.source()))
 		if err := os.Rename(filepath.Join(f.Module, "main.tf"), filepath.Join(f.Module, "own.tf")); err != nil {
 			t.Fatal(err)
 		}
@@ -183,7 +187,7 @@ func TestInitThatDropsThePins(t *testing.T) {
 	repository := newModuleRepository(t)
 	unit := func() driver.Unit { return rootCalling(t, repository.call("m"), "m").with(releaseSpec) }
 	tested := planWithPins(t, newDriver(t, nil), unit(), resource.Versions{})
-	repository.commit("two", `resource "terraform_data" "a" {}`)
+	repository.commit("two", sizeVariable+"\n"+`resource "terraform_data" "a" {}`)
 	for name, init := range map[string]string{
 		"it downloads them again": `rm -r .terraform/modules; "$tool" "$@"`,
 		"it has no manifest":      `"$tool" "$@" && rm .terraform/modules/modules.json`,

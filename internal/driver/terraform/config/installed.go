@@ -58,36 +58,3 @@ func InstalledModules(dir, dataDir string) (map[string]InstalledModule, error) {
 	}
 	return modules, nil
 }
-
-// ReplaceInManifest gives the entry with the Key of m its Version and Dir. It removes the entries of the modules that this one calls, so
-// that the tool installs them again. It keeps all fields that it does not know.
-func ReplaceInManifest(dataDir string, m InstalledModule) error {
-	data, err := os.ReadFile(manifestIn(dataDir))
-	if err != nil {
-		return err
-	}
-	var manifest map[string]json.RawMessage
-	var entries, kept []map[string]any
-	if err := errors.Join(json.Unmarshal(data, &manifest), json.Unmarshal(manifest["Modules"], &entries)); err != nil {
-		return err
-	}
-	for _, entry := range entries {
-		key, _ := entry["Key"].(string)
-		if key == m.Key {
-			entry["Dir"] = m.Dir
-			if m.Version != "" {
-				entry["Version"] = m.Version
-			}
-		}
-		if !strings.HasPrefix(key, m.Key+".") {
-			kept = append(kept, entry)
-		}
-	}
-	if manifest["Modules"], err = json.Marshal(kept); err != nil {
-		return err
-	}
-	if data, err = json.Marshal(manifest); err != nil {
-		return err
-	}
-	return os.WriteFile(manifestIn(dataDir), data, 0o600)
-}
