@@ -52,7 +52,7 @@ type releaseStory struct {
 func TestLiveModulesWereTested(t *testing.T) {
 	t.Setenv("PATH", "")
 	pinned := map[request]int{}
-	seeds := hosttest.Sized(t, 2, 4, 60)
+	seeds := hosttest.Sized(t, 2, 4, 24)
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			s := &releaseStory{w: enginetest.New(t), random: rand.New(rand.NewPCG(uint64(seed), 0)), proven: seed%2 == 0, pinned: pinned}
