@@ -66,6 +66,8 @@ type sequence struct {
 	// reverted are the versions that main has taken back. rolledBack has "ENVIRONMENT VERSION" until that is deployed again.
 	reverted, rolledBack map[string]bool
 	held                 []string
+	// frozen has "ENVIRONMENT SERVICE" for each manual hold, with no service for a whole environment.
+	frozen []string
 }
 
 // A run is the workflow of one commit, at one of its jobs.
@@ -182,14 +184,16 @@ func (s *sequence) rollBack(service string) {
 }
 
 func (s *sequence) hold(service string) {
-	s.operate("hold", pick(s, "dev", "staging", "prod"), "service="+pick(s, service, ""), "reason=freeze")
+	environment, selected := pick(s, "dev", "staging", "prod"), pick(s, service, "")
+	s.operate("hold", environment, "service="+selected, "reason=freeze")
+	s.frozen = append(s.frozen, environment+" "+selected)
 }
 
 func (s *sequence) liftHolds() {
 	for _, environment := range slices.Compact(slices.Sorted(slices.Values(s.held))) {
 		s.operate("lift-hold", environment)
 	}
-	s.held = nil
+	s.held, s.frozen = nil, nil
 }
 
 // operate runs a manual operation on the holds of an environment.
@@ -225,6 +229,10 @@ func (s *sequence) runChecked(r run) int {
 			delete(s.rolledBack, environment+" "+version)
 			if version == last(before[service]) {
 				continue
+			}
+			isFrozen := slices.Contains(s.frozen, environment+" "+service) || slices.Contains(s.frozen, environment+" ")
+			if isFrozen && version != "v0" { // rollbacks restore v0
+				s.t.Fatalf("%s got %s %s during a manual hold:\n%s", environment, service, version, s.log)
 			}
 			if number(version) > r.versions {
 				s.t.Fatalf("%s got %s %s, which is later than the job's commit:\n%s", environment, service, version, s.log)

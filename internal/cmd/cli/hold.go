@@ -21,8 +21,8 @@ Units until you run lift-hold. Without a selection it covers the whole
 environment, and also keeps new Units out.
 
 It takes effect at once, also behind a change gate, and restores nothing.
-Rollbacks and changes that are already published still deploy; hold lists such
-changes.`,
+Rollbacks and deletions go on. A change that is already published waits too,
+unless you deploy it with converge or a manual run.`,
 		Example: `  gitopsctr hold -e prod --reason "release freeze until Monday"
   gitopsctr hold -e prod --unit web --reason "investigating slow pages"`,
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -57,6 +57,18 @@ func heldBy(freezing holds.List, lift remedy.Remedy) selection.Obstacle {
 	return selection.Obstacle{Cause: selection.Held, Remedy: &lift, Because: freezing.Explain("it is on hold")}
 }
 
+// HeldServices returns the exclusion of the services of some frozen desired Units, each with the lift of its holds.
+func HeldServices(view *environment.View, frozen []string) (held selection.Exclusions) {
+	if len(frozen) == 0 {
+		return nil
+	}
+	for _, service := range selection.OfState(view.State).Services(frozen) {
+		freezing := view.Origins().Freezing(service.Units)
+		held = append(held, heldBy(freezing, freezing.Remedy()).Exclude(service)...)
+	}
+	return held
+}
+
 // NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build
 // without documents, because buildFrozen has already left such changes out.
 func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Result) error {

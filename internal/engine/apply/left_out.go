@@ -22,14 +22,17 @@ func (a *Applier) LeftOut() selection.Exclusions {
 func (a *Applier) LeavesOut(unit string) bool { return a.built.Excluded.Has(unit) }
 
 // ReportLeftOut logs the services that were left out, and adds them to the report of a run.
-func (a *Applier) ReportLeftOut(run *report.Run) {
-	for _, service := range a.LeftOut().Report() {
+func (a *Applier) ReportLeftOut(run *report.Run) { a.op.ReportExclusions(run, a.LeftOut()) }
+
+// ReportExclusions logs some left-out services and adds them to the report of a run, unless it has them already.
+func (op *Operation) ReportExclusions(run *report.Run, excluded selection.Exclusions) {
+	for _, service := range excluded.Report() {
 		if slices.ContainsFunc(run.LeftOut, func(known report.LeftOut) bool { return known.Service == service.Service }) {
 			continue
 		}
 		run.LeftOut = append(run.LeftOut, service)
 		run.Problems = append(run.Problems, service.Problem())
-		a.op.Report.Emit(service.Note())
+		op.Report.Emit(service.Note())
 	}
 }
 

@@ -181,7 +181,8 @@ func (l *ledger) stateOf(name string) (schedule.State, error) {
 		return schedule.Settled, err
 	}
 	switch r := l.records[name]; {
-	case r != nil && r.running, l.awaitsAnswer(name), l.failed(name, status), l.locked(name, status), l.withdrawn(name, status):
+	case r != nil && r.running, l.awaitsAnswer(name), l.failed(name, status), l.locked(name, status), l.withdrawn(name, status),
+		l.frozen(name, status):
 		return schedule.Busy, nil
 	case l.waitingDependency(name, status) != "":
 		l.tracker.Touch(name) // the dependency may stop waiting while this Unit stays the same
@@ -267,15 +268,20 @@ func (l *ledger) busyWithAny(units map[string]bool) bool {
 // blockedBy explains why ready Units did not start. It maps each ready Unit to a transitive producer for which blocks
 // returns true, such as a failed one. Units without such a producer are left out.
 func (l *ledger) blockedBy(blocks func(string, observed.Status) bool) map[string]string {
-	producers := l.tracker.Schedule.Behind(func(name string) bool {
-		status, err := l.view().State.Status(name)
-		return err == nil && blocks(name, status)
-	})
+	producers := l.behind(blocks)
 	maps.DeleteFunc(producers, func(name, _ string) bool {
 		state, err := l.stateOf(name)
 		return err != nil || state != schedule.Ready
 	})
 	return producers
+}
+
+// behind maps the Units for which blocks returns true, and their transitive consumers, to such a Unit.
+func (l *ledger) behind(blocks func(string, observed.Status) bool) map[string]string {
+	return l.tracker.Schedule.Behind(func(name string) bool {
+		status, err := l.view().State.Status(name)
+		return err == nil && blocks(name, status)
+	})
 }
 
 // blob returns the blob ID of a Unit's desired document, or "" if it has none.

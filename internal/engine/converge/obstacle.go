@@ -19,9 +19,9 @@ type idleUnit struct {
 	// stoppedProducer is a transitive producer that has not succeeded, or "". It has failed, unless its plan is blocked or unconfirmed.
 	stoppedProducer              string
 	planBlocked, planUnconfirmed bool
-	// removedProducer, leasedProducer and waitingProducer are transitive producers too. waitingDependency is a direct dependency in its
-	// template.
-	removedProducer, leasedProducer, waitingProducer, waitingDependency string
+	// removedProducer, heldProducer, leasedProducer and waitingProducer are transitive producers too. waitingDependency is a direct
+	// dependency in its template.
+	removedProducer, heldProducer, leasedProducer, waitingProducer, waitingDependency string
 }
 
 // describe adds to the Unit's result why it did not run. If several causes apply, the first counts. Without one, the Unit had nothing to
@@ -45,6 +45,8 @@ func (u idleUnit) describe(r *report.UnitResult) {
 		r.Outcome, r.Reason = report.Skipped, reason.ProducerFailed.About(u.stoppedProducer)
 	case u.removedProducer != "":
 		r.Outcome, r.Reason = report.Waiting, reason.ProducerRemoved.About(u.removedProducer)
+	case u.heldProducer != "":
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerHeld.About(u.heldProducer)
 	case u.leasedProducer != "":
 		r.Outcome, r.Reason = report.Waiting, reason.ProducerLeased.About(u.leasedProducer)
 	case u.waitingDependency != "":

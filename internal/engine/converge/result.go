@@ -45,11 +45,12 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 	lockedProducer := res.ledger.blockedBy(res.ledger.locked)
 	waitingProducer := res.ledger.blockedBy(func(name string, s observed.Status) bool { return res.ledger.waitingDependency(name, s) != "" })
 	removedProducer := res.ledger.blockedBy(res.ledger.withdrawn)
+	heldProducer := res.ledger.blockedBy(res.ledger.frozen)
 	gone := maps.Clone(res.ledger.destroyed)
 	for i := range units {
 		r := &units[i]
 		res.explain(r, idleUnit{stoppedProducer: failedProducer[r.Unit], leasedProducer: lockedProducer[r.Unit], waitingProducer: waitingProducer[r.Unit],
-			removedProducer: removedProducer[r.Unit]})
+			removedProducer: removedProducer[r.Unit], heldProducer: heldProducer[r.Unit]})
 		res.explainStartVerdict(ctx, r)
 		r.Earlier.Deleted = res.ledger.deletedFirst(r.Unit)
 		r.Earlier.Destroyed = res.ledger.destroyedResources(r.Unit)
@@ -63,7 +64,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 	slices.SortFunc(run.Units, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })
 	res.explainDeliveries(ctx, run)
 	if !failed {
-		run.Result = report.ResultOf(report.OpConverge, units)
+		run.Result = res.verdictOn(units)
 	}
 	return nil
 }

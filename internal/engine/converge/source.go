@@ -357,6 +357,7 @@ func (s *source) report(run *report.Run) {
 		s.applier.ReportLeftOut(run)
 		run.MarkHeld()
 	}
+	s.reportFrozen(run)
 }
 
 // firstPromotion advises the promotion that gives an environment its first Units.

@@ -3,7 +3,9 @@ package converge
 import (
 	"context"
 	"errors"
+	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -57,6 +59,11 @@ func (l *ledger) withdrawn(name string, status observed.Status) bool {
 	return status.Condition == observed.Ready && l.restrained[name] == startcheck.Removed
 }
 
+// frozen reports whether a ready Unit does not start because of a manual hold.
+func (l *ledger) frozen(name string, status observed.Status) bool {
+	return status.Condition == observed.Ready && l.restrained[name] == startcheck.Frozen
+}
+
 // explainStartVerdict adds the verdict on a Unit to its result. For a failure, it adds that of the next push or schedule.
 func (res result) explainStartVerdict(ctx context.Context, r *report.UnitResult) {
 	//exhaustive:enforce
@@ -76,7 +83,29 @@ func (res result) explainStartVerdict(ctx context.Context, r *report.UnitResult)
 		}
 	case startcheck.Held:
 		r.Reason = r.Reason.And(reason.RepairHeld.List())
+	case startcheck.Frozen:
+		if !r.Is(report.Failed) { // the error of its next document is more useful
+			r.Outcome, r.Reason = report.Unchanged, reason.ChangeHeld.List()
+		}
 	}
+}
+
+// verdictOn returns the result of a run that has not failed as a whole. The Units that a manual hold stops, and their consumers, make
+// it held instead of waiting.
+func (res result) verdictOn(units []report.UnitResult) report.Result {
+	stopped := res.ledger.behind(res.ledger.frozen)
+	free := slices.DeleteFunc(slices.Clone(units), func(r report.UnitResult) bool { return stopped[r.Unit] != "" && !r.Is(report.Failed) })
+	verdict := report.ResultOf(report.OpConverge, free)
+	if verdict == report.RunClean && len(free) < len(units) {
+		return report.RunHeld
+	}
+	return verdict
+}
+
+// reportFrozen adds the services whose published changes a manual hold has stopped to those that the run has left out.
+func (s *source) reportFrozen(run *report.Run) {
+	frozen := report.Matching(*run, func(r report.UnitResult) bool { return r.Reason.Has(reason.ChangeHeld) })
+	s.apply.ReportExclusions(run, builder.HeldServices(s.view, frozen))
 }
 
 // nextRetry says whether later runs repeat a failed deployment. In a promoted environment that also depends on their ResumeScope.

@@ -86,6 +86,7 @@ func (p *planning) recordAfterLift(record *changeset.Record, shown []report.Unit
 func (p *planning) reportHolds(ctx context.Context, run *report.Run) {
 	apply.ReportStopped(run, p.declined)
 	p.applier.ReportLeftOut(run)
+	p.reportFrozen(ctx, run)
 	if p.declined != nil || p.proposed != nil {
 		return
 	}

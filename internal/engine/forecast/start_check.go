@@ -60,6 +60,26 @@ func (p *planning) reportFailures(ctx context.Context, run *report.Run) {
 	}
 }
 
+// reportFrozen marks the Units that the merge does not deploy because a manual hold stops a published change. They keep their plans too.
+func (p *planning) reportFrozen(ctx context.Context, run *report.Run) {
+	if p.startRules == nil {
+		return
+	}
+	frozen := slices.DeleteFunc(p.view.Origins().Frozen(), func(name string) bool {
+		verdict, _ := p.startRules.Decide(ctx, p.view, name, false) // the Unit's status reports an invalid record
+		return verdict != startcheck.Frozen
+	})
+	if len(frozen) == 0 {
+		return
+	}
+	stopped := p.units().Schedule().Behind(func(name string) bool { return slices.Contains(frozen, name) })
+	for _, r := range run.Units {
+		if stopped[r.Unit] != "" && r.Forecast != nil && !r.Is(report.Unchanged) && !r.Teardown() {
+			r.Forecast.Held = true
+		}
+	}
+}
+
 // mayRepeatFailure reports whether a Unit that the merge starts has a failed release which waits for a person, and gets no edit of its own.
 // Only the change of a producer ends such a wait.
 func (p *planning) mayRepeatFailure(ctx context.Context, r report.UnitResult) bool {

@@ -80,7 +80,7 @@ func (op *Operation) Hold(ctx context.Context, r Request) (operation.Outcome, er
 	op.Report.HoldPlaced(h, "", h.LiftCommand())
 	run.Result = report.RunPublished
 	run.Focus = units
-	run.Problems = append(operation.HoldNotices(view.WithHolds(view.Holds.With(h))), op.reportPublishedWork(ctx, view, h)...)
+	run.Problems = operation.HoldNotices(view.WithHolds(view.Holds.With(h)))
 	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: new(true)}, nil
 }
@@ -92,7 +92,9 @@ func newHold(view *environment.View, units []string) holds.Hold {
 		h.Units = view.State.Names()
 	}
 	for _, name := range view.State.Blocks.Units() {
-		if h.Freezes(name) {
+		u := view.State.Unit(name)
+		deploysWhenPublished := u != nil && u.DeliveredExternally() // no start check could stop it then
+		if h.Freezes(name) && !deploysWhenPublished {
 			h.Waiting = append(h.Waiting, name)
 		}
 	}

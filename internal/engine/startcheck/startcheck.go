@@ -15,7 +15,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -31,6 +30,7 @@ const (
 	Removed          // its document was removed; the run passes
 	Failed           // an earlier run failed to deploy the same version; the run fails
 	Held             // it has drifted while it is on hold
+	Frozen           // a manual hold stops its published change; the run ends as held
 )
 
 // A Trigger is the occasion of a run.
@@ -67,20 +67,20 @@ func (r Request) retries(state *observed.State, name string) bool {
 
 // Rules decide for one run. They are not safe for concurrent use.
 type Rules struct {
-	request  Request
-	removals *removal.Set
-	store    *gitstate.Store
-	files    history.FileComparer
-	leases   func() ([]leases.Lease, error)
+	request    Request
+	removals   *removal.Set
+	repository *environment.Repository
+	files      history.FileComparer
+	leases     func() ([]leases.Lease, error)
 }
 
-// New returns the Rules of a run that starts on a view. They read nothing until a Unit has failed, has drifted or waits.
+// New returns the Rules of a run that starts on a view. They read nothing until a Unit has failed, has drifted, waits or is on hold.
 func New(ctx context.Context, e *runner.Executor, view *environment.View, r Request) *Rules {
 	var all *builder.Documents
 	if r.Whole {
 		all = r.Documents
 	}
-	return &Rules{request: r, removals: removal.Find(ctx, e.Environments, view, all), store: e.Environments.Store,
+	return &Rules{request: r, removals: removal.Find(ctx, e.Environments, view, all), repository: e.Environments,
 		files: e.NewComparer(),
 		leases: sync.OnceValues(func() ([]leases.Lease, error) {
 			return e.Leases.Own(ctx, view.Scope, view.Desired, view.Observed)
@@ -121,6 +121,9 @@ func (r Rules) Decide(ctx context.Context, view *environment.View, name string, 
 		return Start, nil
 	}
 	verdict, err := r.onRetry(ctx, view, name)
+	if verdict == Start && err == nil {
+		verdict, err = r.onHold(ctx, view, name)
+	}
 	if verdict == Start || err != nil {
 		return Start, err
 	}
@@ -167,7 +170,7 @@ func (r Rules) waitsAfterFailure(ctx context.Context, view *environment.View, na
 	if err != nil || view.State.Unit(name).DeliveredExternally() { // an observer installs nothing
 		return false, err
 	}
-	past := history.New(r.store, view.State, view.Cache)
+	past := history.New(r.repository.Store, view.State, view.Cache)
 	switch {
 	case len(view.Origins().Hold(name).Manual) > 0:
 		return past.RepeatsFailure(ctx, r.files, view.Environment, name, history.FailedChanges)

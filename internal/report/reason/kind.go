@@ -73,6 +73,8 @@ const (
 	ProducerLeased
 	ProducerWaits
 	ProducerRemoved
+	ProducerHeld
+	ChangeHeld
 	FailedEarlier
 	DependencyWaits
 	AwaitsMerge

@@ -86,6 +86,8 @@ var wordings = map[Kind]wording{
 	ProducerWaits: {text: "its producer $unit waits for a dependency",
 		page: "waits for $unit, which waits for another Unit"},
 	ProducerRemoved: {text: "waits for $unit, whose document was removed"},
+	ProducerHeld:    {text: "waits for $unit, which is on hold"},
+	ChangeHeld:      {text: "a hold stops its pending change"},
 	FailedEarlier:   {text: "its deployment failed in an earlier run, and this run does not repeat it"},
 	DependencyWaits: {text: "its dependency $unit waits for its new document"},
 	AwaitsMerge: {text: "its new desired state waits for the merge of $from into $to",

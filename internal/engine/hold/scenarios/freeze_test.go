@@ -56,17 +56,11 @@ func TestFreeze(t *testing.T) {
 	enginetest.Table{
 		Given: twoStacks,
 		Rows: []enginetest.Row{{
-			Name:     "published work is named, and deploys to its end",
+			Name:     "a converge deploys published work to its end",
 			Given:    "release shop v2; push; apply -e dev --authored",
 			Succeeds: "hold -e dev --reason freeze",
-			Says:     "PENDING the hold does not stop the pending changes of shop/api, shop/web",
 			Then: `deploy dev --authored=false; live dev/shop/api v2; live dev/shop/web v2 input=v2; live dev/blog/api v1
 				live dev/blog/web v1 input=v1; deploy dev; stderr RESULT CLEAN`,
-		}, {
-			Name:     "an open pull request is named if it changes a frozen Unit",
-			Given:    "set dev spec.changeGate pullRequest; release shop v2; deploy dev; hold -e dev --stack blog --reason audit; omits PENDING",
-			Succeeds: "hold -e dev --stack shop --reason freeze",
-			Says:     "PENDING merging gitopsctr/candidates/dev/… would still deploy shop/api",
 		}, {
 			Name:   "a new Unit stays out",
 			Given:  frozen + "push",

@@ -12,7 +12,6 @@ func TestHoldInAPromotedEnvironment(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:     "a published promotion finishes",
 			Succeeds: "hold -e prod --reason freeze",
-			Says:     "PENDING …billing/api, billing/web, orders/api, orders/web",
 			Then:     "deploy prod; live prod/orders/web v1 input=v1; live prod/billing/web v1 input=v1",
 		}, {
 			Name: "a job holds one service, and a promotion of all releases the other",
@@ -23,10 +22,10 @@ func TestHoldInAPromotedEnvironment(t *testing.T) {
 			Then:      "deploy prod; live prod/orders/web v1 input=v1; live prod/billing/web v2 input=v2",
 			Allows:    "lift-hold -e prod; ship; live prod/orders/web v2 input=v2",
 		}, {
-			Name: "behind a gate it applies at once, and names the open pull request",
+			Name: "behind a gate it applies at once",
 			Given: `deploy prod; hold -e prod --stack billing --reason audit; gate prod; release orders v2; deploy dev
 				promote -e prod --stack orders
-				hold -e prod --stack orders --reason wait; stderr PENDING merging gitopsctr/candidates/prod/… would still deploy orders/api`,
+				hold -e prod --stack orders --reason wait`,
 			Skips:  "promote -e prod --stack orders",
 			Says:   "RESULT HELD",
 			Allows: "job environment=prod operation=lift-hold unit=orders; stdout LIFTED the hold on prod (wait); omits ¶…LIFTED…audit",

@@ -1,0 +1,67 @@
+package scenarios
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+)
+
+// A release of api is published, and its job has ended before any driver ran. web reads api, and blog is another service.
+func TestPublishedChangeDuringAHold(t *testing.T) {
+	const (
+		publish   = "push; apply -e dev --authored; "
+		cancelled = "release api v2; " + publish
+		hold      = "hold -e dev --unit api --reason bad"
+		freeze    = "hold -e dev --reason freeze"
+		held      = "prints RESULT HELD; "
+	)
+	enginetest.Table{
+		Steps: steps,
+		Given: `set dev spec.policy.services named; unit dev/api; unit dev/web api; unit dev/blog; stack dev/shop; deploy dev`,
+		Rows: []enginetest.Row{{
+			Name: "a push and a night deploy only the other services", Given: cancelled + hold + "; release blog v2; push",
+			Succeeds: "pushed passes",
+			Then: held + `prints api is left out: it is on hold; live dev/api v1; live dev/web v1 input=v1; live dev/blog v2
+				night passes fail-on=waiting,idle; ` + held + `live dev/api v1
+				run-printed lift-hold; pushed passes; live dev/api v2; live dev/web v1 input=v2`,
+		}, {
+			Name: "a Stack, and a Unit that never ran", Given: "release shop v2; unit dev/new; " + publish + freeze,
+			Succeeds: "pushed passes", Then: held + "live dev/shop/api v1; live dev/shop/web v1 input=v1; live dev/new none",
+		}, {
+			Name: "a proposal that is merged during the hold", Given: "gate dev; " + cancelled + hold + "; merge dev",
+			Succeeds: "night passes", Then: held + "live dev/api v1",
+		}, {
+			Name: "the new values of a consumer", Given: cancelled + "reconcile -e dev --unit api --yes; apply -e dev --authored; " + freeze,
+			Succeeds: "pushed passes", Then: held + "live dev/web v1 input=v1",
+		}, {
+			Name: "manifests that another program delivers are not published",
+			Given: `manifests dev/site
+				set dev/site spec.materialize {type: helm, releaseName: site, namespace: shop, values: {api: {fromReceipt: {unit: api, pointer: /outputs/release}}}}
+				deploy dev; ` + cancelled + "reconcile -e dev --unit api --yes; mark before desired/dev; " + freeze,
+			Succeeds: "pushed passes", Then: "same-file units/site.yaml before",
+		}, {
+			Name: "the check of a merge says so", Given: cancelled + hold + "; checkout topic main; release web v2; push",
+			Succeeds: "check passes", Says: "A hold stops the changes to",
+		}, {
+			Name: "a manual run deploys it to its end", Given: cancelled + freeze,
+			Succeeds: "manual passes", Then: "live dev/api v2; live dev/web v1 input=v2",
+		}, {
+			Name:     "a rollback goes on, with the consumers that follow it",
+			Given:    "release api v2; deploy dev; " + freeze + "; rollback -e dev --unit api --to previous --reason slow --yes",
+			Succeeds: "pushed passes", Then: "live dev/api v1; live dev/web v1 input=v1",
+		}, {
+			Name: "but not with their own cancelled release",
+			Given: "release api v2; deploy dev; release web v2; " + publish + freeze + `
+				rollback -e dev --unit api --to previous --reason slow --yes`,
+			Succeeds: "pushed passes", Then: "live dev/api v1; live dev/web v1 input=v2",
+		}, {
+			Name: "a deletion goes on", Given: "release blog v2; " + publish + freeze + "; remove dev/blog; push; delete unit blog -e dev --yes",
+			Succeeds: "pushed passes", Then: "live dev/blog none",
+		}, {
+			Name: "an approval deploys only its own Unit",
+			Given: `var dev/blog size 2; set dev spec.policy.destroy approve; deploy dev; unset dev/blog spec.terraform.variables.size
+				` + cancelled + freeze + "; ! " + converge + " --unit blog",
+			Succeeds: converge + " --approve ${code}", Then: "live dev/blog v1; live dev/api v1",
+		}},
+	}.Run(t)
+}
