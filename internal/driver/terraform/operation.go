@@ -56,6 +56,11 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 		}
 		return result, driver.Uninitialized(err)
 	}
+	if spec.Terraform.Terragrunt == nil { // Terragrunt's configuration may still choose the tool
+		if err := s.checkTakeover(op, ""); err != nil {
+			return result, driver.Uninitialized(err)
+		}
+	}
 	if op.purpose != inspecting && spec.Terraform.Terragrunt == nil { // Terragrunt may give plan another environment than init
 		c.preloader = schemacache.NewPreloader(ctx)
 		defer c.preloader.Close()

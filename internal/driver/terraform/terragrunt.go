@@ -55,6 +55,9 @@ func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragr
 	if err := s.followTerragrunt(rendered.Binary()); err != nil {
 		return err
 	}
+	if err := s.checkTakeover(op, rendered.Binary()); err != nil {
+		return err
+	}
 	s.warned.add(c.tool.LockFileWarning(filepath.Join(c.sourceDir, s.spec.Terraform.generatedUnit())))
 	if err := s.checkExclude(op.purpose, rendered); err != nil {
 		return err

@@ -25,6 +25,9 @@ func ProductNamed(name string) Product {
 	return map[string]Product{"terraform": Terraform, "opentofu": OpenTofu}[name]
 }
 
+// setting is the inverse of ProductNamed.
+func (p Product) setting() string { return strings.ToLower(p.title()) }
+
 // title returns the name of the product in prose, or "".
 func (p Product) title() string {
 	return map[Product]string{Terraform: "Terraform", OpenTofu: "OpenTofu"}[p]
@@ -68,14 +71,43 @@ const LockFile = ".terraform.lock.hcl"
 // lockRegistry matches the default registry in a lock file, which reveals the tool that wrote it.
 var lockRegistry = regexp.MustCompile(`(?m)^provider "registry\.(terraform|opentofu)\.`)
 
-// LockFileWarning returns a warning if the other tool wrote the module's lock file, or "".
-func (t Program) LockFileWarning(module string) string {
+// lockedBy returns the product that wrote the module's lock file, or "" if that is unknown.
+func lockedBy(module string) Product {
 	lock, _ := os.ReadFile(filepath.Join(module, LockFile)) // it is optional
 	m := lockRegistry.FindSubmatch(lock)
-	if m == nil || ProductNamed(string(m[1])) == t.Product {
+	if m == nil {
+		return ""
+	}
+	return ProductNamed(string(m[1]))
+}
+
+// LockFileWarning returns a warning if the other tool wrote the module's lock file, or "".
+func (t Program) LockFileWarning(module string) string {
+	writer := lockedBy(module)
+	if writer == "" || writer == t.Product {
 		return ""
 	}
 	names := map[Product]string{Terraform: "terraform", OpenTofu: "OpenTofu"}
 	return fmt.Sprintf("%s runs a module whose lock file was written by %s, and the next apply stores the state in its own format. "+
-		"Choose %[2]s in spec.terraform.tool or, to switch to %[1]s, run its init and commit %[3]s", names[t.Product], names[ProductNamed(string(m[1]))], LockFile)
+		"Choose %[2]s in spec.terraform.tool or, to switch to %[1]s, run its init and commit %[3]s", names[t.Product], names[writer], LockFile)
+}
+
+// CheckTakeover returns an error if the program would take over a state of the other product. It is for a program that nothing has
+// chosen. The Unit's Receipt names the product of the state, and without a Receipt the module's lock file does. A lock file of the
+// program's own product says that the team has switched to it.
+func (t Program) CheckTakeover(module string, previous driver.Previous) error {
+	writer := lockedBy(module)
+	owner, evidence := writer, "wrote the lock file of this module"
+	switch name, _, _ := strings.Cut(previous.Tool, " "); {
+	case name != "":
+		owner, evidence = productAt(name), "last deployed this Unit"
+	case previous.Result != nil: // the Receipt names no tool, so the Unit may run with this one already
+		return nil
+	}
+	if owner == "" || owner == t.Product || writer == t.Product {
+		return nil
+	}
+	return driver.Invalid("/terraform/tool",
+		fmt.Sprintf("%s %s, and %s would take over its state only because it is in PATH", owner.title(), evidence, t.Product.title()),
+		fmt.Sprintf("set terraform.tool to %s, with terraform.version to download it, or to %s to switch", owner.setting(), t.Product.setting()))
 }

@@ -1,0 +1,28 @@
+package terraform
+
+import "path/filepath"
+
+// Terraform and OpenTofu each store a state with the providers of their own registry, and the other may not read it again. So the product
+// of a Unit must not depend on the programs that a job happens to have.
+
+// checkTakeover refuses a tool that nothing has chosen, if it would take over the state of the other product. binary is Terragrunt's setting
+// terraform_binary, or "".
+func (s *session) checkTakeover(op operation, binary string) error {
+	isChosen := s.pin.Product != "" || (s.spec.Terraform.Terragrunt != nil && configuredTool(s.cli.env, binary) != "")
+	if isChosen || !op.mayTakeOver() {
+		return nil
+	}
+	return s.cli.tool.CheckTakeover(filepath.Join(s.cli.sourceDir, s.spec.Terraform.generatedUnit()), s.unit.Previous)
+}
+
+// mayTakeOver reports whether an operation may write a state that stays in use, or previews one that does. A teardown ends the use of
+// the state, and its Unit can no longer be edited.
+func (op operation) mayTakeOver() bool {
+	switch op.command[0] {
+	case "plan":
+		return op.purpose == previewing // any other is a drift check, a teardown's or the user's own
+	case "output", "force-unlock":
+		return false
+	}
+	return op.purpose != destroying
+}
