@@ -84,6 +84,8 @@ type Comparer struct {
 	// stateOf returns the state that has the reads of an environment's Units, or nil. upstream is that of a promotion's source, or nil.
 	stateOf  func(environment string) *observed.State
 	upstream *observed.State
+	// readsTest is set by WithoutUntestedReads.
+	readsTest readsTest
 	// home is the directory of the Project document.
 	home          string
 	namedByCommit map[string]namedSettings

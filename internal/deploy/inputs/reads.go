@@ -39,9 +39,9 @@ func (c *Comparer) readsOf(u Unit) resource.Reads {
 	}
 	state := c.stateOf(u.Environment)
 	if state == nil || !u.describes(state.Unit(u.Name)) {
-		return similarReads(u, state, c.upstream)
+		return c.similarReads(u, state, c.upstream)
 	}
-	if reads := recordedReads(state, u.Name); reads != nil || c.upstream == nil {
+	if reads := c.readsTest.countedReads(state, u.Name); reads != nil || c.upstream == nil {
 		return reads
 	}
 	counterpart := observed.CounterpartFinder{}.Counterpart(c.upstream, observed.CounterpartKeyOf(u.Name, u.Kind, u.Spec))
@@ -52,7 +52,7 @@ func (c *Comparer) readsOf(u Unit) resource.Reads {
 }
 
 // similarReads joins the reads of the Units that have the kind and directory of u, and its local name if it has one. A state may be nil.
-func similarReads(u Unit, states ...*observed.State) resource.Reads {
+func (c *Comparer) similarReads(u Unit, states ...*observed.State) resource.Reads {
 	all := resource.Reads{}
 	for _, state := range states {
 		if state == nil {
@@ -62,7 +62,7 @@ func similarReads(u Unit, states ...*observed.State) resource.Reads {
 			if u.Name != "" && path.Base(name) != path.Base(u.Name) {
 				continue
 			}
-			if reads := recordedReads(state, name); len(reads) > 0 && u.describes(state.Unit(name)) {
+			if reads := c.readsTest.countedReads(state, name); len(reads) > 0 && u.describes(state.Unit(name)) {
 				maps.Copy(all, reads)
 			}
 		}
