@@ -17,7 +17,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // An analysis has the results of the drivers' static analysis of the declarations.
@@ -128,33 +127,6 @@ func (b *Builder) renderer() *runner.Renderer {
 		b.cache.renderer = b.reader.Runner.NewRenderer(b.Scope, b.Request.Untrusted, b.reader.Analyzer.Index)
 	}
 	return b.cache.renderer
-}
-
-// changedExternalInputs returns the external inputs of a Unit that differ between a revision and that of its declaration.
-func (b *Builder) changedExternalInputs(ctx context.Context, state *observed.State, d *desired.Declaration, revision string) ([]string, error) {
-	tree, err := b.sourceOf(ctx, d)
-	if err != nil {
-		return nil, err
-	}
-	files, err := b.comparerIn(state)
-	if err != nil {
-		return nil, err
-	}
-	return files.ChangedExternal(ctx, b.inputsOf(d), revision, tree)
-}
-
-// comparerIn returns the Comparer for a build on a state.
-func (b *Builder) comparerIn(state *observed.State) (*inputs.Comparer, error) {
-	return b.Promoting.Comparer(b.files.WithReadsOf(b.Scope.Environment, state))
-}
-
-// Comparer returns files with the reads of the promotion's source. A nil Promoting adds none.
-func (p *Promoting) Comparer(files *inputs.Comparer) (*inputs.Comparer, error) {
-	if p == nil {
-		return files, nil
-	}
-	source, err := p.From.State()
-	return files.PromotingFrom(p.From.Environment, source), err
 }
 
 func (b *Builder) inputsOf(d *desired.Declaration) inputs.Unit {

@@ -125,7 +125,7 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		Declarations: documents.Declarations,
 		Projection:   r.projection,
 		Source: desired.Source{Tree: documents.Index, Revision: documents.Revision, At: b.reader.Analyzer.Index, Hasher: b.cache.hasher,
-			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs, Unborn: b.readsUnborn(ctx)},
+			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs(view), Unborn: b.readsUnborn(ctx)},
 		Materializer:      b.materializer(),
 		State:             view.State,
 		Promotion:         from,

@@ -36,6 +36,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -54,7 +55,7 @@ type Request struct {
 	SourceRevision string
 	// Partition, if set, is the partition whose complete membership the documents define.
 	Partition string
-	// AllowOlderSource accepts a source revision older than the applied one.
+	// AllowOlderSource accepts a source revision older than the applied one, or one that lacks a hotfix.
 	AllowOlderSource bool
 	// AllowEmpty deletes all members of Partition when there are no documents.
 	AllowEmpty bool
@@ -163,6 +164,8 @@ type Promoting struct {
 	Replaces []string
 	// Pinned is set if the commit of the documents is that of a hotfix or a reviewed plan, and not just the one that is checked out.
 	Pinned bool
+	// Hotfix is set if the user has asked for files that the source has not run, and Preview if the command publishes nothing.
+	Hotfix, Preview bool
 }
 
 // Predictions are the results that a plan expects from Units that have not run yet. A build uses them in place of Receipts.
@@ -193,6 +196,8 @@ type cache struct {
 	overlays   map[string]*source.Index      // by revision, see treeToHash
 	versions   map[string]*Version           // by revision, see versionAt
 	claims     otherClaims
+	// source is the result of lastSource, and withoutReads the last state for which it fetched nothing.
+	source, withoutReads *observed.State
 }
 
 // New returns a Builder for documents, which it expands anew. promoting is nil except in a promotion.

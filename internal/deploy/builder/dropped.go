@@ -48,16 +48,21 @@ func (k ageCheck) findDropped(ctx context.Context) (_ *OlderError, warnings []re
 		return nil, nil, err
 	}
 	for _, commits := range slices.Sorted(maps.Keys(dropping)) {
-		e := report.Explain("this removes commits from %s that `%s` has now", report.Names(dropping[commits]), k.view.Environment)
-		warnings = append(warnings, e.Quoting(commits).Advising("to keep them, merge them first").Note("DROPS"))
+		warnings = append(warnings, droppedNote(k.view.Environment, dropping[commits], commits))
 	}
 	return nil, warnings, nil
 }
 
-// addDroppedFiles adds the Units that lose merged changes to their source files. origins is the result of documentOrigins. A promotion
-// chooses the files of its Units, and reports their losses itself.
+// droppedNote returns the warning that some Units lose commits.
+func droppedNote(environment string, units []string, commits string) report.Note {
+	e := report.Explain("this removes commits from %s that `%s` has now", report.Names(units), environment)
+	return e.Quoting(commits).Advising("to keep them, merge them first").Note("DROPS")
+}
+
+// addDroppedFiles adds the Units that lose merged changes to their source files. origins is the result of documentOrigins. A promoted
+// environment has Guards.KeepsHotfixes instead, and a proven promotion reports its losses itself.
 func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string, dropping map[string][]string) error {
-	if k.builder.Promoting != nil || len(origins) == 0 {
+	if k.builder.Promoting != nil || k.view.IsPromoted() || len(origins) == 0 {
 		return nil
 	}
 	documents := k.documents

@@ -169,7 +169,7 @@ func (b *Builder) sourceMoved(ctx context.Context, view *environment.View, d *de
 	if err != nil || !usable {
 		return true, err
 	}
-	files, err := b.comparerIn(view.State)
+	files, err := b.comparerIn(ctx, view, view.State, d.Name())
 	if err != nil {
 		return true, err
 	}

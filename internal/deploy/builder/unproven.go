@@ -57,14 +57,13 @@ func (e Expansion) untestedWarnings(ctx context.Context, view *environment.View,
 	return append(warnings, report.Problems(err)...)
 }
 
-// untested returns the source of the last promotion, and the Units to which a candidate brings files that it has not run. A Unit that
-// still waits for the commit of that promotion has passed its check, or is part of a hotfix.
+// untested returns the source of the last promotion, and the Units to which a candidate brings files that it has not run.
 func (e Expansion) untested(ctx context.Context, view *environment.View, c *desired.Candidate) (source string, units []string, err error) {
 	if e.builder.Promoting != nil || e.Documents.FromDesiredState {
 		return "", nil, nil
 	}
-	last, err := view.Promotions().Last()
-	if err != nil || last == nil || !slices.Contains(view.Rules.AllowedSources(), last.Environment) {
+	last, err := lastAllowedPromotion(view)
+	if last == nil {
 		return "", nil, err
 	}
 	change := sourceenv.Change{Target: view, Candidate: c, Specification: e.Documents.Revision,
@@ -73,8 +72,21 @@ func (e Expansion) untested(ctx context.Context, view *environment.View, c *desi
 	if err != nil {
 		return "", nil, fmt.Errorf("cannot check whether %s has run the new files: %w", last.Environment, err)
 	}
-	if last.SpecificationRevision == e.Documents.Revision {
-		units = slices.DeleteFunc(units, func(name string) bool { return view.State.Blocks[name] != "" })
+	return last.Environment, slices.DeleteFunc(units, func(name string) bool { return e.finishesPromotion(view, name) }), nil
+}
+
+// finishesPromotion reports whether a Unit still waits for the documents of the last promotion, and the request has those. Its change
+// has then passed the checks of that promotion, or is part of a hotfix.
+func (e Expansion) finishesPromotion(view *environment.View, unit string) bool {
+	last, _ := view.Promotions().Last() // the build reports an invalid record
+	return last != nil && last.SpecificationRevision == e.Documents.Revision && view.State.Blocks[unit] != ""
+}
+
+// lastAllowedPromotion returns the last promotion to an environment, or nil if there is none or its source is no longer allowed.
+func lastAllowedPromotion(view *environment.View) (*resource.Promotion, error) {
+	last, err := view.Promotions().Last()
+	if err != nil || last == nil || !slices.Contains(view.Rules.AllowedSources(), last.Environment) {
+		return nil, err
 	}
-	return last.Environment, units, nil
+	return last, nil
 }

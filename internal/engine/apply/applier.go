@@ -110,7 +110,7 @@ func (a *Applier) Check(ctx context.Context, view, base *environment.View) (*des
 func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	g, built := a.guards, a.resultOf(c)
 	guards := []func(context.Context, *environment.View, builder.Result) error{
-		g.Promoted, g.NotEmpty, g.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, g.Tested, g.NoRevertedRename, a.covered, a.onlySelected,
+		g.Promoted, g.NotEmpty, g.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, g.KeepsHotfixes, g.Tested, g.NoRevertedRename, a.covered, a.onlySelected,
 	}
 	for _, guard := range guards {
 		if err := guard(ctx, view, built); err != nil {

@@ -165,7 +165,7 @@ func (in *incoming) unmerged(ctx context.Context, name, head string) (string, er
 	}
 	var found []string
 	for _, content := range contents {
-		commits, err := in.lacking(ctx, content, head)
+		commits, err := in.op.Sources.Lacking(ctx, content, head)
 		if err != nil {
 			return "", err
 		}
@@ -195,12 +195,12 @@ func (in *incoming) lost(ctx context.Context, name string) (loss, error) {
 		if next == "" && f.Name == name { // its own files have moved
 			next = in.release.Units[name].Revision
 		}
-		commits, err := in.lacking(ctx, f.Content(in.files), next)
+		commits, err := in.op.Sources.Lacking(ctx, f.Content(in.files), next)
 		if err != nil {
 			return loss{}, err
 		}
 		if commits != "" {
-			unmerged, err := in.lacking(ctx, f.Content(in.files), in.policy.BranchHead)
+			unmerged, err := in.op.Sources.Lacking(ctx, f.Content(in.files), in.policy.BranchHead)
 			return loss{commits: commits, unmerged: unmerged != ""}, err
 		}
 	}
@@ -210,18 +210,9 @@ func (in *incoming) lost(ctx context.Context, name string) (loss, error) {
 	}
 	documents := in.op.Sources.Documents(from.Document, in.documentsOf(name))
 	// If the source branch has these documents and the request does not, the job is late, and Guards.NotOlder decides.
-	if commits, err := in.lacking(ctx, documents, in.policy.BranchHead); commits == "" || err != nil {
+	if commits, err := in.op.Sources.Lacking(ctx, documents, in.policy.BranchHead); commits == "" || err != nil {
 		return loss{}, err
 	}
-	commits, err := in.lacking(ctx, documents, in.envs.revision)
+	commits, err := in.op.Sources.Lacking(ctx, documents, in.envs.revision)
 	return loss{commits: commits, unmerged: true}, err
-}
-
-// lacking is sourceenv.Reader.Unmerged for commits that may be unknown or lost, which leaves nothing to compare.
-func (in *incoming) lacking(ctx context.Context, content sourceenv.Content, head string) (string, error) {
-	if content.Commit == "" || head == "" || content.Commit == head {
-		return "", nil
-	}
-	commits, err := in.op.Sources.Unmerged(ctx, content, head)
-	return commits, gitstate.UnlessLost(ctx, err)
 }

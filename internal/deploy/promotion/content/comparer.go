@@ -54,6 +54,9 @@ func newComparer(ctx context.Context, reader *builder.Reader, r Request) (_ *com
 	}
 	c.files = reader.NewComparer().WithSettingsOf(c.documents.Source).
 		WithReadsOf(r.Target.Environment, r.Target.State).PromotingFrom(r.From.Environment, c.source)
+	if !r.Selection.Hotfix {
+		c.files = c.files.WithoutUntestedReads(r.Target.State, c.source)
+	}
 	return c, nil
 }
 

@@ -36,13 +36,8 @@ func (r Reader) Untested(ctx context.Context, files *inputs.Comparer, change Cha
 	if len(brought) == 0 {
 		return nil, nil
 	}
-	heads, err := r.Store.Remote.Fetch(ctx, change.Refs.Desired, change.Refs.Observed)
-	if err != nil {
-		return nil, err
-	}
-	head := func(ref string) observed.Plane { return observed.PlaneOf(ref, heads[ref]) }
 	cache := observed.NewCache()
-	state, err := observed.Load(head(change.Refs.Desired), head(change.Refs.Observed), cache)
+	state, err := r.Present(ctx, change.Refs, cache)
 	if err != nil {
 		return nil, err
 	}
@@ -52,11 +47,21 @@ func (r Reader) Untested(ctx context.Context, files *inputs.Comparer, change Cha
 		if err != nil {
 			return nil, err
 		}
-		if untested {
+		if untested || from.awaitsMove(ctx, change, name, brought[name]) {
 			units = append(units, name)
 		}
 	}
 	return units, nil
+}
+
+// Present fetches the branches of a source environment, and returns its state.
+func (r Reader) Present(ctx context.Context, refs resource.Refs, cache *observed.Cache) (*observed.State, error) {
+	heads, err := r.Store.Remote.Fetch(ctx, refs.Desired, refs.Observed)
+	if err != nil {
+		return nil, err
+	}
+	head := func(ref string) observed.Plane { return observed.PlaneOf(ref, heads[ref]) }
+	return observed.Load(head(refs.Desired), head(refs.Observed), cache)
 }
 
 // upstream is the present state of a source environment, with its history.
@@ -76,6 +81,14 @@ func (u upstream) hasNotRun(ctx context.Context, unit inputs.Unit) (bool, error)
 		}
 	}
 	return len(deployers) > 0, nil
+}
+
+// awaitsMove reports whether a change moves a Unit to a directory that the environment has yet to deploy. The documents of the change
+// tell that from a directory which only the target is meant to run.
+func (u upstream) awaitsMove(ctx context.Context, change Change, name string, next inputs.Unit) bool {
+	now := change.present(name)
+	isMoved := now != nil && now.SourceKey() != resource.SourceKeyOf(next.Kind, next.Source)
+	return isMoved && len(deployersOf(u.state, next)) == 0 && u.files.Declares(ctx, change.Specification, u.name, next)
 }
 
 // ran reports whether the named Unit has successfully run the files that it shares with a Unit of the target, and has not taken them back.

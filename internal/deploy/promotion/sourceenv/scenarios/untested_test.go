@@ -87,3 +87,32 @@ func TestUntestedFilesAreRefused(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestMovedDirectoryWaitsForTheSource(t *testing.T) {
+	const (
+		promote = "promote -e prod --converge --yes"
+		copied  = "copy modules/db/main.tf modules/store/main.tf; write modules/store/release v2; set prod/db spec.source.path modules/store; "
+		moved   = copied + "set dev/db spec.source.path modules/store; "
+		removed = "remove modules/db/main.tf modules/db/release; "
+	)
+	enginetest.Table{
+		Given: "unit dev/db; unit prod/db; stack dev/shop; stack prod/shop; deploy dev; " + promote,
+		Rows: []enginetest.Row{{
+			Name: "a promotion", Given: moved + removed + "push", Refuses: promote, Says: "does not get the new files of db",
+			Allows: "deploy dev; " + promote + "; live prod/db v2",
+		}, {
+			Name: "a converge, while the old directory remains", Given: moved + "push", Refuses: "converge -e prod --yes", Says: "does not get the new files of db",
+			Allows: "deploy dev; deploy prod; live prod/db v2",
+		}, {
+			Name: "with a rename", Given: moved + "rename prod/db store; push", Refuses: promote, Says: "does not get the new files of store",
+			Allows: "deploy dev; " + promote + "; live prod/db v2",
+		}, {
+			Name:    "the directory of a template",
+			Given:   "copy modules/shop/main.tf modules/new/shop/main.tf; write modules/new/shop/release v2; replace template modules/ modules/new/; push",
+			Refuses: promote, Says: "does not get the new files of shop/api, shop/web",
+			Allows: "deploy dev; " + promote + "; live prod/shop/api v2",
+		}, {
+			Name: "a directory that only prod gets", Given: copied + "push", Succeeds: promote, Then: "live prod/db v2",
+		}},
+	}.Run(t)
+}
