@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -187,6 +188,17 @@ type imageBuilder struct {
 const imagePrefix = "registry.invalid/"
 
 func (imageBuilder) Kind() string { return "OciImages" }
+
+// Analyze lets every image copy the files of the directory "copied", as COPY . . does with the files outside a Unit's source.
+func (imageBuilder) Analyze(s driver.Subject) driver.Analysis {
+	if s.Tree == nil || !s.Spec.Has("build") {
+		return driver.Analysis{}
+	}
+	return driver.Analysis{CopiedFiles: func() []string {
+		files, _ := fs.Glob(s.Tree, "copied/*") // the pattern is valid
+		return files
+	}}
+}
 
 func (imageBuilder) Plan(context.Context, driver.Unit) (driver.Plan, error) {
 	return driver.Plan{}, nil

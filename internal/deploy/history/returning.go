@@ -66,6 +66,8 @@ type PendingChange struct {
 	// Hotfix is set only for a hotfix. New files of a release may be the fix for the withdrawn ones, but a hotfix is meant to change
 	// the files that the Unit runs, so it must not contain the withdrawn edits.
 	Hotfix PatchComparer
+	// Rebuilds, if set, reports whether a Unit gets a new build of the code that a rollback took from it.
+	Rebuilds func(unit string, rollback holds.Rollback) (bool, error)
 }
 
 // A CommitRange is the change from one source commit to another.
@@ -107,7 +109,13 @@ func (h *History) Returning(ctx context.Context, rollbacks []holds.Rollback, o P
 			}
 			u := undoing{PendingChange: o, compare: Comparer{Files: o.Files, Environment: h.state.Environment}, unit: name, rollback: rollback,
 				withdrawn: versionIn(rollback.Before, name), restored: versionIn(rollback.Commit, name), current: current, next: next}
-			if r := u.returned(ctx); r.Content || len(r.Settings) > 0 {
+			r := u.returned(ctx)
+			if !r.Content && o.Rebuilds != nil {
+				if r.Content, err = o.Rebuilds(name, rollback); err != nil {
+					return nil, err
+				}
+			}
+			if r.Content || len(r.Settings) > 0 {
 				returns = append(returns, r)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -41,7 +42,16 @@ func (l *LiftedUnits) frees(unit string) bool { return slices.Contains(l.units, 
 func (op *Operation) ReintroductionsAfter(ctx context.Context, view *environment.View, l *LiftedUnits, c *desired.Candidate) ([]Reintroduction, error) {
 	files := op.Builder.NewComparer()
 	past := history.New(op.Environments.Store, view.State, view.Cache)
-	returns, err := past.Returning(ctx, l.rollbacks, history.PendingChange{Candidate: c, Includes: l.frees, Files: files,
+	tracer := sourceenv.Reader{Store: op.Environments.Store}.NewTracer()
+	rebuilds := func(unit string, rollback holds.Rollback) (bool, error) {
+		next := c.Unit(unit)
+		if next.Source() == nil {
+			return false, nil
+		}
+		recall := sourceenv.Recall{Tracer: tracer, Files: files, View: view, Rollback: rollback, Unit: unit}
+		return recall.Rebuilds(ctx, []sourceenv.Files{{Name: unit, Inputs: inputs.OfDesired(view.Environment, next)}})
+	}
+	returns, err := past.Returning(ctx, l.rollbacks, history.PendingChange{Candidate: c, Includes: l.frees, Files: files, Rebuilds: rebuilds,
 		Settings: func(_ string, u inputs.Unit) inputs.Settings { return files.OwnSettings(ctx, u) }})
 	return Reintroductions(view.Environment, returns), err
 }

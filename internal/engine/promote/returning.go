@@ -38,6 +38,13 @@ func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, c
 	offer := history.PendingChange{Candidate: candidate, Files: in.files, Promoted: in.isPromoted,
 		Includes: func(unit string) bool { return in.units[unit] != nil },
 		Settings: func(unit string, files inputs.Unit) inputs.Settings { return in.ownSettings(ctx, unit, files) }}
+	offer.Rebuilds = func(unit string, rollback holds.Rollback) (bool, error) {
+		_, gets, err := in.filesOf(ctx, unit)
+		if err != nil {
+			return false, err
+		}
+		return in.recall(rollback, unit).Rebuilds(ctx, gets)
+	}
 	hotfix, err := in.isHotfix(ctx)
 	if err != nil {
 		return nil, err
@@ -46,6 +53,10 @@ func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, c
 		offer.Hotfix = in.op.Sources
 	}
 	return history.New(in.op.Environments.Store, in.view.State, in.view.Cache).Returning(ctx, rollbacks, offer)
+}
+
+func (in *incoming) recall(rollback holds.Rollback, unit string) sourceenv.Recall {
+	return sourceenv.Recall{Tracer: in.tracer, Files: in.files, View: in.view, Rollback: rollback, Unit: unit}
 }
 
 // ownSettings returns the setting files of a Unit that the source does not test.
@@ -123,17 +134,45 @@ func (r *readiness) bringsMore(ctx context.Context, service selection.Service, r
 		if next != nil && getsSharedBuild(d, next, withdrawn, r.in.ours) {
 			return true, nil
 		}
-		offer := sourceenv.PromotedContent{Unit: name, Reads: r.in.promotedReads(name), From: r.in.promoting.From}
-		if d.Unit.Source() != nil {
-			revision := cmp.Or(r.in.release.Units[name].Revision, d.SourceRevision(), r.in.envs.revision)
-			offer.Inputs = inputs.OfAuthored(r.in.view.Environment, d.Unit).At(revision)
-			offer.Settings = r.in.ownSettings(ctx, name, offer.Inputs)
+		offer, err := r.in.possibleFix(ctx, rollback, name)
+		if err != nil {
+			return false, err
 		}
 		if more, err := r.in.tracer.Exceeds(ctx, r.in.files, offer, withdrawn, r.in.ours); more || err != nil {
 			return more, err
 		}
 	}
 	return false, nil
+}
+
+// possibleFix returns the content that a released Unit gets, without the builds that cannot be the fix of a rollback.
+func (in *incoming) possibleFix(ctx context.Context, rollback holds.Rollback, name string) (offer sourceenv.PromotedContent, _ error) {
+	offer = sourceenv.PromotedContent{Unit: name, From: in.promoting.From}
+	recall := in.recall(rollback, name)
+	for _, read := range in.promotedReads(name) {
+		builds, err := in.tracer.BuildsOf(ctx, in.theirs, read)
+		if err != nil {
+			return offer, err
+		}
+		isNoFix, err := recall.AreNoFix(ctx, builds...)
+		if err != nil {
+			return offer, err
+		}
+		if !isNoFix {
+			offer.Reads = append(offer.Reads, read)
+		}
+	}
+	d := in.units[name]
+	if d.Unit.Source() == nil {
+		return offer, nil
+	}
+	revision := cmp.Or(in.release.Units[name].Revision, d.SourceRevision(), in.envs.revision)
+	own := inputs.OfAuthored(in.view.Environment, d.Unit).At(revision)
+	if isNoFix, err := recall.AreNoFix(ctx, sourceenv.Files{Name: name, Inputs: own}); isNoFix || err != nil {
+		return offer, err
+	}
+	offer.Inputs, offer.Settings = own, in.ownSettings(ctx, name, own)
+	return offer, nil
 }
 
 // mayHaveFix returns the Units whose changes count as the fix of a rolled-back service: its own, the undeclared images that it runs, and the
