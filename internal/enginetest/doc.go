@@ -18,7 +18,8 @@
 //
 //	unit ENV/NAME [PRODUCER]    add a Terraform Unit, whose variable input is the producer's release
 //	stack ENV/NAME              add a Stack of the template service, with the Units api and web, which reads api
-//	image ENV/NAME [CONSUMER]   add an OciImages Unit, and make its image the consumer's variable image
+//	image ENV/NAME [CONSUMER]   add an OciImages Unit, and make its image the consumer's variable image;
+//	                            it also copies the files of the directory "copied"
 //	manifests ENV/NAME          add a Unit whose release is rendered to the desired branch, unless it is "invalid";
 //	                            the release v1+claim+map has two objects, and the claim holds data
 //	command ENV/NAME            add a Command Unit that does nothing; that of echo has its input VALUE as the output value

@@ -194,10 +194,12 @@ func (imageBuilder) Analyze(s driver.Subject) driver.Analysis {
 	if s.Tree == nil || !s.Spec.Has("build") {
 		return driver.Analysis{}
 	}
-	return driver.Analysis{CopiedFiles: func() []string {
-		files, _ := fs.Glob(s.Tree, "copied/*") // the pattern is valid
-		return files
-	}}
+	return driver.Analysis{CopiedFiles: func() []string { return copiedFiles(s.Tree) }}
+}
+
+func copiedFiles(tree fs.FS) []string {
+	files, _ := fs.Glob(tree, "copied/*") // the pattern is valid
+	return files
 }
 
 func (imageBuilder) Plan(context.Context, driver.Unit) (driver.Plan, error) {
@@ -218,7 +220,15 @@ func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result
 		built[release] += "-rebuilt"
 	}
 	b.cloud.set(key, built)
-	uri := imagePrefix + built[release] + "@sha256:" + document.SHA256Hex([]byte(built[release]))
+	content, tree := []byte(built[release]), os.DirFS(u.Checkout.Dir)
+	for _, file := range copiedFiles(tree) {
+		data, err := fs.ReadFile(tree, file)
+		if err != nil {
+			return driver.Result{}, err
+		}
+		content = append(content, data...)
+	}
+	uri := imagePrefix + built[release] + "@sha256:" + document.SHA256Hex(content)
 	target := u.Spec.Path("publish", "targets").Fields()[0].Key
 	images, err := document.Decode("containers.yaml", fmt.Appendf(nil, "images: {%s: {uri: %q}}", target, uri))
 	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"containers": images}}, err

@@ -92,9 +92,7 @@ func newHold(view *environment.View, units []string) holds.Hold {
 		h.Units = view.State.Names()
 	}
 	for _, name := range view.State.Blocks.Units() {
-		u := view.State.Unit(name)
-		deploysWhenPublished := u != nil && u.DeliveredExternally() // no start check could stop it then
-		if h.Freezes(name) && !deploysWhenPublished {
+		if h.Freezes(name) {
 			h.Waiting = append(h.Waiting, name)
 		}
 	}

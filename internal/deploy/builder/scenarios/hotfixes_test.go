@@ -22,7 +22,8 @@ func TestUnmergedHotfixIsKept(t *testing.T) {
 			Name: "a promotion, until the merge", Given: next, Refuses: promote, Says: refused,
 			Allows: "merge-commit fix; deploy dev; " + promote + "; omits DROPS; live prod/db v2",
 		}, {
-			Name: "a converge of unchanged files, until a squash that is edited later", Refuses: converge, Says: refused,
+			Name: "a converge of unchanged files, until a squash that is edited later", Given: "write notes.txt more; push",
+			Refuses: converge, Says: refused,
 			Allows: fix + "; commit Squashed; write modules/db/fix.txt better; " + next + "; deploy prod; omits DROPS; live prod/db v2",
 		}, {
 			Name: "a rewritten fix needs the option once", Given: "write modules/db/other.txt fixed; " + next, Refuses: promote, Says: "--allow-older-source",
@@ -38,7 +39,7 @@ func TestUnmergedHotfixIsKept(t *testing.T) {
 			Name: "a proposal", Given: "gate prod; " + next, Refuses: "promote -e prod", Says: refused,
 			Allows: "promote -e prod --allow-older-source; accept prod",
 		}, {
-			Name: "a plan only warns", Given: next, Succeeds: "promote -e prod --plan", Says: refused,
+			Name: "a plan only warns", Given: next, Succeeds: "promote -e prod --plan", Prints: refused,
 			Then: "plan -e prod; prints " + refused,
 		}, {
 			Name: "a hotfix that was rolled back", Given: "rollback -e prod --to previous --reason worse --converge --yes; " + next,

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
@@ -13,17 +14,23 @@ func TestPublishedChangeDuringAHold(t *testing.T) {
 		cancelled = "release api v2; " + publish
 		hold      = "hold -e dev --unit api --reason bad"
 		freeze    = "hold -e dev --reason freeze"
-		held      = "prints RESULT HELD; "
+		held      = "ends-held; "
 	)
+	holdSteps := maps.Clone(steps)
+	holdSteps["ends-held"] = func(w *enginetest.World, _ string) {
+		if got := w.JobOutput("result"); got != "held" {
+			w.T.Fatalf("want the result held, got %q:\n%s", got, w.Output())
+		}
+	}
 	enginetest.Table{
-		Steps: steps,
-		Given: `set dev spec.policy.services named; unit dev/api; unit dev/web api; unit dev/blog; stack dev/shop; deploy dev`,
+		Steps: holdSteps,
+		Given: `set dev spec.policy.serviceUnits {api: [api], web: [web]}; unit dev/api; unit dev/web api; unit dev/blog; stack dev/shop; deploy dev`,
 		Rows: []enginetest.Row{{
 			Name: "a push and a night deploy only the other services", Given: cancelled + hold + "; release blog v2; push",
 			Succeeds: "pushed passes",
-			Then: held + `prints api is left out: it is on hold; live dev/api v1; live dev/web v1 input=v1; live dev/blog v2
+			Then: held + `prints is left out: it is on hold; live dev/api v1; live dev/web v1 input=v1; live dev/blog v2
 				night passes fail-on=waiting,idle; ` + held + `live dev/api v1
-				run-printed lift-hold; pushed passes; live dev/api v2; live dev/web v1 input=v2`,
+				lift-hold -e dev; pushed passes; live dev/api v2; live dev/web v1 input=v2`,
 		}, {
 			Name: "a Stack, and a Unit that never ran", Given: "release shop v2; unit dev/new; " + publish + freeze,
 			Succeeds: "pushed passes", Then: held + "live dev/shop/api v1; live dev/shop/web v1 input=v1; live dev/new none",
@@ -34,14 +41,8 @@ func TestPublishedChangeDuringAHold(t *testing.T) {
 			Name: "the new values of a consumer", Given: cancelled + "reconcile -e dev --unit api --yes; apply -e dev --authored; " + freeze,
 			Succeeds: "pushed passes", Then: held + "live dev/web v1 input=v1",
 		}, {
-			Name: "manifests that another program delivers are not published",
-			Given: `manifests dev/site
-				set dev/site spec.materialize {type: helm, releaseName: site, namespace: shop, values: {api: {fromReceipt: {unit: api, pointer: /outputs/release}}}}
-				deploy dev; ` + cancelled + "reconcile -e dev --unit api --yes; mark before desired/dev; " + freeze,
-			Succeeds: "pushed passes", Then: "same-file units/site.yaml before",
-		}, {
 			Name: "the check of a merge says so", Given: cancelled + hold + "; checkout topic main; release web v2; push",
-			Succeeds: "check passes", Says: "A hold stops the changes to",
+			Succeeds: "check passes", Prints: "A hold stops the changes to `web`",
 		}, {
 			Name: "a manual run deploys it to its end", Given: cancelled + freeze,
 			Succeeds: "manual passes", Then: "live dev/api v2; live dev/web v1 input=v2",

@@ -91,7 +91,7 @@ func TestUntestedFilesAreRefused(t *testing.T) {
 func TestMovedDirectoryWaitsForTheSource(t *testing.T) {
 	const (
 		promote = "promote -e prod --converge --yes"
-		copied  = "copy modules/db/main.tf modules/store/main.tf; write modules/store/release v2; set prod/db spec.source.path modules/store; "
+		copied  = "copy modules/db/main.tf modules/store/main.tf; release store v2; set prod/db spec.source.path modules/store; "
 		moved   = copied + "set dev/db spec.source.path modules/store; "
 		removed = "remove modules/db/main.tf modules/db/release; "
 	)
@@ -108,7 +108,7 @@ func TestMovedDirectoryWaitsForTheSource(t *testing.T) {
 			Allows: "deploy dev; " + promote + "; live prod/db v2",
 		}, {
 			Name:    "the directory of a template",
-			Given:   "copy modules/shop/main.tf modules/new/shop/main.tf; write modules/new/shop/release v2; replace template modules/ modules/new/; push",
+			Given:   "copy modules/shop/main.tf modules/new/shop/main.tf; release new/shop v2; replace template modules/ modules/new/; push",
 			Refuses: promote, Says: "does not get the new files of shop/api, shop/web",
 			Allows: "deploy dev; " + promote + "; live prod/shop/api v2",
 		}, {
