@@ -25,7 +25,10 @@ type tally struct {
 func (t *tally) add(run report.Run) {
 	// The converge that follows a rollback or deletion deploys it, so its result replaces "published" even if it ranks as better.
 	deployed := t.result == report.RunPublished && run.Operation == report.OpConverge
-	t.result = params.WorseResult(t.result, run.Result)
+	// The drift check after a held converge waits for the changes that the hold has stopped.
+	if waitsForHold := t.result == report.RunHeld && run.Operation == report.OpVerify && run.Result == report.RunWaiting; !waitsForHold {
+		t.result = params.WorseResult(t.result, run.Result)
+	}
 	if deployed {
 		t.result = run.Result
 	}

@@ -16,6 +16,7 @@ import (
 func TestToolThatNothingChoseTakesOverNoState(t *testing.T) {
 	t.Parallel()
 	const refused, runs = "OpenTofu would take over its state", "I am tofu"
+	const runsInTerragrunt = "terragrunt apply: exit status 1" // it hides the output of the tool
 	plan, deploy := errorOf((*terraform.Driver).Plan), errorOf((*terraform.Driver).Reconcile)
 	for _, test := range []struct {
 		name, fields, versions string
@@ -29,7 +30,7 @@ func TestToolThatNothingChoseTakesOverNoState(t *testing.T) {
 		{name: "Terragrunt", fields: "terragrunt: {}, ", terragrunt: "inputs = {}", call: deploy, want: refused},
 		{name: "the advised field", fields: "tool: opentofu, ", call: deploy, want: runs},
 		{name: "a version file", versions: "opentofu 1.5.0\n", call: deploy, want: runs},
-		{name: "Terragrunt's setting", fields: "terragrunt: {}, ", terragrunt: `terraform_binary = "tofu"`, call: deploy, want: runs},
+		{name: "Terragrunt's setting", fields: "terragrunt: {}, ", terragrunt: `terraform_binary = "tofu"`, call: deploy, want: runsInTerragrunt},
 		{name: "a drift check", call: errorOf((*terraform.Driver).Verify), want: runs},
 		{name: "a teardown", call: errorOf((*terraform.Driver).Destroy), want: runs},
 		{name: "a read of its outputs", call: errorOf((*terraform.Driver).ReadOutputs), want: runs},

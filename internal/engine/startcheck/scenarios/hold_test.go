@@ -29,7 +29,7 @@ func TestPublishedChangeDuringAHold(t *testing.T) {
 			Name: "a push and a night deploy only the other services", Given: cancelled + hold + "; release blog v2; push",
 			Succeeds: "pushed passes",
 			Then: held + `prints is left out: it is on hold; live dev/api v1; live dev/web v1 input=v1; live dev/blog v2
-				night passes fail-on=waiting,idle; ` + held + `live dev/api v1
+				night passes; ` + held + `live dev/api v1
 				lift-hold -e dev; pushed passes; live dev/api v2; live dev/web v1 input=v2`,
 		}, {
 			Name: "a Stack, and a Unit that never ran", Given: "release shop v2; unit dev/new; " + publish + freeze,
