@@ -81,10 +81,11 @@ func TestWarningAboutMergedCode(t *testing.T) {
 			Succeeds: "converge -e dev --yes",
 			Then:     "omits DROPS; live dev/billing v1 input=v1",
 		}, {
-			Name:     "a promotion is not stale",
-			Given:    "checkout main; unit prod/db; push; checkout topic main; release orders trial; push; checkout main; release db v2; deploy dev; promote -e prod; checkout topic",
-			Succeeds: "promote -e prod --converge --yes",
-			Then:     "omits STALE; live prod/db v1",
+			Name:    "a promotion is refused, and not stale",
+			Given:   "checkout main; unit prod/db; push; checkout topic main; release orders trial; push; checkout main; release db v2; deploy dev; promote -e prod; checkout topic",
+			Refuses: "promote -e prod --converge --yes",
+			Says:    "prod does not get the new files of db, because they lack commits that it has now",
+			Allows:  "promote -e prod --converge --yes --allow-older-source; omits STALE; prints DROPS; live prod/db v1",
 		}},
 	}.Run(t)
 }
