@@ -11,7 +11,7 @@ import (
 // An Analysis holds the findings about a Unit that need no tool run. Every error has a Pointer below spec.
 //
 // Every run analyzes every Unit, so findings that are costly or rarely needed are functions. A driver may leave them nil.
-// ExternalInputs, CopiedFiles, SoughtInputs, UntaggedInputs, Files, MissingFiles, Modules and DeclaresString need a Subject with a Tree.
+// ExternalInputs, CopiedFiles, SoughtInputs, UntaggedInputs, Files, MissingFiles and DeclaresString need a Subject with a Tree.
 type Analysis struct {
 	// Errors keep the Unit from being published.
 	Errors []*Error
@@ -61,8 +61,6 @@ type Analysis struct {
 	Files func() FileUsage
 	// MissingFiles returns a warning about files that the tool needs and the tree lacks, or nil.
 	MissingFiles func() *Error
-	// Modules returns the directories of the local modules that the tool loads, including those that the tree lacks.
-	Modules func() []string
 	// Loads reports whether the tool reads a file in source.path just because of its name.
 	Loads func(name string) bool
 	// Ignores reports that the tool cannot read a file of the repository unless the spec names it. It returns false when in doubt, or without
@@ -95,7 +93,7 @@ type Code struct {
 	Configuration []string
 }
 
-// Analyze analyzes a Unit of a kind. ExternalInputs, Files and Modules of the result are never nil.
+// Analyze analyzes a Unit of a kind. ExternalInputs and Files of the result are never nil.
 func (r Registry) Analyze(kind string, s Subject) (a Analysis) {
 	if d := r[kind]; d != nil {
 		a = d.Analyze(s)
@@ -105,9 +103,6 @@ func (r Registry) Analyze(kind string, s Subject) (a Analysis) {
 	}
 	if a.Files == nil {
 		a.Files = func() FileUsage { return FileUsage{} }
-	}
-	if a.Modules == nil {
-		a.Modules = func() []string { return nil }
 	}
 	a.analyzeSecrets(kind, s)
 	return a

@@ -44,6 +44,12 @@ type Checkout struct {
 	// RefuseUnlistedReads returns an error if the call has read files that are not inputs. A build calls it once its tools have ended and
 	// before it publishes, because the tag of its result would not change with those files.
 	RefuseUnlistedReads func() error
+	// SortReads notes the files that were read so far, and reports whether a directory around the inputs was copied since its last call. A
+	// copy reads every file, and so hides the other reads between two calls. A driver whose tool copies calls it before and after that.
+	SortReads func() (hasCopied bool)
+	// CheckScript returns an error if the script that has just succeeded has read files with other content than the user's working tree
+	// has. Drivers use it through Unit.RunScripts.
+	CheckScript func(ctx context.Context) error
 }
 
 // A GitLink is the place of the file .git, which names the repository of a checkout.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -15,13 +16,14 @@ import (
 
 // External returns the inputs of a Unit in a tree that its input hash does not cover.
 func (c *Comparer) External(u Unit, tree *source.Index) []driver.Part {
-	return c.external(u.analyze(c.drivers, tree.FileSystem()), u, tree)
+	return c.external(u.analyze(c.drivers, tree.FileSystem()), u, c.readsOf(u), tree)
 }
 
-// external returns the declaredParts of a Unit, and a part for each file that it copies or has read.
-func (c *Comparer) external(analysis driver.Analysis, u Unit, tree *source.Index) []driver.Part {
+// external returns the declaredParts of a Unit, and a part for each file that it copies, has read or enumerates.
+func (c *Comparer) external(analysis driver.Analysis, u Unit, reads resource.Reads, tree *source.Index) []driver.Part {
 	parts := declaredParts(analysis, u, tree)
-	files := tree.FilesRead(c.readsOf(u))
+	files := tree.FilesRead(reads, c.isDocument)
+	parts = append(parts, enumeratedParts(reads, files, tree)...)
 	if analysis.CopiedFiles != nil {
 		files = append(files, slices.DeleteFunc(analysis.CopiedFiles(), c.isDocument)...)
 	}
@@ -89,10 +91,11 @@ func (c *Comparer) SameExternal(ctx context.Context, u Unit, from, to string) bo
 // that has or seeks external inputs, and it is analyzed only if it has a sought file that the tree lacks.
 func (c *Comparer) externalSince(ctx context.Context, u Unit, from string, tree *source.Index) (*source.Index, []driver.Part, error) {
 	analysis := u.analyze(c.drivers, tree.FileSystem())
-	parts := c.external(analysis, u, tree)
-	var sought []string
+	reads := c.readsOf(u)
+	parts := c.external(analysis, u, reads, tree)
+	sought := soughtReads(reads)
 	if analysis.SoughtInputs != nil {
-		sought = analysis.SoughtInputs()
+		sought = append(sought, analysis.SoughtInputs()...)
 	}
 	if len(parts)+len(sought) == 0 {
 		return nil, nil, nil

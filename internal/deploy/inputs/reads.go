@@ -3,8 +3,12 @@ package inputs
 import (
 	"maps"
 	"path"
+	"slices"
+	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -82,4 +86,32 @@ func recordedReads(state *observed.State, name string) resource.Reads {
 		return nil
 	}
 	return receipt.Deployment.Reads
+}
+
+// enumeratedParts returns a part for each file that the globs of a record match, of which only its existence counts. It leaves out the
+// files of the sorted list read, whose content counts too.
+func enumeratedParts(reads resource.Reads, read []string, tree *source.Index) (parts []driver.Part) {
+	var matches []string
+	for _, glob := range source.GlobsRead(reads) {
+		matches = append(matches, driver.FileRead{Pattern: glob}.Matches(tree.FileSystem())...)
+	}
+	slices.Sort(matches)
+	for _, file := range slices.Compact(matches) {
+		if _, wasRead := slices.BinarySearch(read, file); wasRead {
+			continue
+		}
+		parts = append(parts, driver.Part{Path: file, Untagged: true, Relevant: func(tree driver.Tree) string {
+			_, exists := tree.Real(file)
+			return strconv.FormatBool(exists)
+		}})
+	}
+	return parts
+}
+
+// soughtReads is driver.Analysis.SoughtInputs for a record, which does not name the files of its globs and of a whole directory.
+func soughtReads(reads resource.Reads) []string {
+	if source.WholeRead(reads) != "" {
+		return []string{"."}
+	}
+	return source.GlobsRead(reads)
 }

@@ -148,7 +148,8 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(*report.Expl
 	var files *checkout.Checkout
 	if src != nil {
 		ctx, files, err = w.checkouts.Open(ctx, checkout.Call{Unit: u.QualifiedName, Kind: u.Kind, Spec: u.Spec, Source: src, TempDir: temp,
-			Version: t.checkout, Reads: t.recordedReads(), Warn: w.sourceWarnings(t, warn)})
+			Version: t.checkout, Reads: t.recordedReads(), Warn: w.sourceWarnings(t, warn),
+			Applies: action == report.Apply})
 		if err != nil {
 			return fmt.Errorf("check out its source: %w", err)
 		}

@@ -116,7 +116,7 @@ func (w *Session) inputFiles(ctx context.Context, spec *document.Node, reads res
 	for _, input := range inputs {
 		selected = append(selected, input.File)
 	}
-	for _, name := range slices.Concat(index.LinksOut(src), index.FilesRead(reads)) {
+	for _, name := range slices.Concat(index.LinksOut(src), index.FilesRead(reads, w.scope.Project.IsDocument)) {
 		for _, reached := range append(index.LinkTargets(name), name) {
 			selected = slices.AppendSeq(selected, index.Below(reached))
 		}

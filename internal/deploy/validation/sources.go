@@ -19,7 +19,7 @@ import (
 )
 
 // A sourceChecker checks the files that a Unit's spec.source selects. These files are the Unit's inputs: a change to one of them
-// redeploys the Unit. Most checks warn about files that the Unit uses but that are not inputs.
+// redeploys the Unit.
 type sourceChecker struct {
 	tree     *authored.Tree
 	drivers  driver.Registry
@@ -53,12 +53,9 @@ func (c *sourceChecker) check(u *resource.AuthoredUnit) error {
 		return c.inputError(u, err)
 	}
 	analysis := c.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: trees.files.FileSystem()})
-	c.checkExcludedFiles(u, analysis, trees.files)
-	c.checkSubmodules(u, analysis, trees.files)
 	c.checkValuesFiles(u, trees.files)
 	c.checkMissingFiles(u, analysis)
 	if c.analyzeFiles {
-		c.checkFileUsage(u, analysis, trees.files)
 		c.checkScripts(u, trees.files)
 	}
 	return nil

@@ -104,7 +104,7 @@ type target struct {
 type mode struct {
 	// skipSchemas skips the JSON Schemas of Units. The decoders apply the same rules much faster.
 	skipSchemas bool
-	// analyzeFiles enables the checks that are too slow for deployments, such as checkFileUsage, which parses every module again.
+	// analyzeFiles enables the checks that are too slow for deployments, such as checkScripts.
 	analyzeFiles bool
 }
 

@@ -48,7 +48,6 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 		out.SoughtInputs = func() []string { return a.soughtInputs(inputs()) }
 		out.Files = a.files
 		out.Protection = func() string { return config.Protection(s.Tree, dir) }
-		out.Modules = func() []string { return d.modules.LocalModules(s.Tree, dir, a.tofu) }
 	}
 	a.tofu = d.tools.ExpectsTofu(a.spec.Terraform.toolRequest(), s.Tree, a.dir)
 	out.DeclaresString = a.declaresString

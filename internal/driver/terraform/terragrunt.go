@@ -47,7 +47,7 @@ func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragr
 		s.redactDecryptedFiles(ctx, dir)
 		return err
 	}
-	rendered, err := unit.Render(ctx, plannedOutputs(s.unit))
+	rendered, err := s.render(ctx, unit)
 	s.redactDecryptedFiles(ctx, dir)
 	if err != nil {
 		return err
@@ -84,6 +84,22 @@ func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragr
 	})
 }
 
+// render evaluates the unit's configuration, and separates the files that this reads, for example in run_cmd, from Terragrunt's copies.
+// The copy of a dependency's source hides those reads. Terragrunt makes it only once, so a second evaluation shows them.
+func (s *session) render(ctx context.Context, unit *terragrunt.Unit) (terragrunt.Config, error) {
+	rendered, err := unit.Render(ctx, plannedOutputs(s.unit))
+	if err != nil || !s.sortReads() {
+		return rendered, err
+	}
+	defer s.sortReads()
+	return unit.Render(ctx, plannedOutputs(s.unit))
+}
+
+// sortReads calls driver.Checkout.SortReads, if the checkout has it.
+func (s *session) sortReads() (hasCopied bool) {
+	return s.unit.Checkout.SortReads != nil && s.unit.Checkout.SortReads()
+}
+
 // workAt runs work where Terragrunt would run the terraform command, with the arguments that Terragrunt added to the call.
 func (s *session) workAt(ctx context.Context, call relay.Call, command string, unit *terragrunt.Unit, rendered terragrunt.Config,
 	work func() error) error {
@@ -112,6 +128,7 @@ func (s *session) workAt(ctx context.Context, call relay.Call, command string, u
 
 // initAt initializes the session where Terragrunt would run init.
 func (s *session) initAt(ctx context.Context, call relay.Call) error {
+	s.sortReads() // Terragrunt has just copied the source
 	s.cli.enter(call)
 	if err := s.openState(ctx, call.Args...); err != nil {
 		return err
@@ -127,9 +144,11 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Un
 	c := s.cli
 	applyEnv := c.env
 	applyLockTimeout := c.extra.lockTimeout
+	s.sortReads() // Terragrunt copies the source again if a hook has changed it
 	err = unit.Run(ctx, terragrunt.Operation{Args: []string{"plan"},
 		Init: func(call relay.Call) error { return s.initAt(ctx, call) },
 		Work: func(call relay.Call) (err error) {
+			s.sortReads()
 			call.Env = driver.Overrides(call.Env).Apply(apply.Env)
 			c.enter(call)
 			arguments := terragrunt.ParseArguments(call.Args).Including(terragrunt.ParseArguments(apply.Args))

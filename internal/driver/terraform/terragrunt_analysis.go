@@ -71,7 +71,6 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	out.Protection = func() string {
 		return config.Protection(a.subject.Tree, slices.Concat([]string{dir, unit.Template}, unit.Modules, expand(a.subject.Tree, unit.Files))...)
 	}
-	out.Modules = func() []string { return unit.Modules }
 	out.Code = driver.Code{Name: unit.ModuleName(), Modules: unit.Modules, Configuration: append([]string{unit.Config}, unit.Includes...)}
 	out.Files = func() driver.FileUsage {
 		template := *a

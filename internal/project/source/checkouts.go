@@ -25,8 +25,9 @@ import (
 type Checkouts struct {
 	dir       string
 	freeSpace func(dir string) (int64, error)
-	// recordsReads reports whether the file system records access times. It probes only once.
-	recordsReads func() bool
+	// recordsReads and recordsListings report whether the file system records the access times of files and of directories. They probe
+	// only once.
+	recordsReads, recordsListings func() bool
 
 	mu   sync.Mutex
 	idle []*workDir
@@ -50,7 +51,8 @@ type Checkouts struct {
 // NewCheckouts returns a pool below dir. The directory must exist, and the caller removes it after the run.
 func NewCheckouts(dir string) *Checkouts {
 	return &Checkouts{dir: dir, freeSpace: platform.FreeSpace, changed: make(chan struct{}),
-		recordsReads: sync.OnceValue(func() bool { return probeAccessTimes(dir) })}
+		recordsReads:    sync.OnceValue(func() bool { return probeReads(dir) }),
+		recordsListings: sync.OnceValue(func() bool { return probeListings(dir) })}
 }
 
 // Copies returns the number of directories in the pool.

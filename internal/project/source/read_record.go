@@ -12,101 +12,167 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// anyFile separates the directory and the extension in a key of resource.Reads that stands for several files.
-const anyFile = "/**/*"
+// An Observation is what the tools of one run have done with the files of a tree.
+type Observation struct {
+	// Read has the files and submodules that they read, and Listed the directories whose entries they read.
+	Read, Listed map[string]bool
+	// Outside has the members of Read that are not inputs of the Unit, sorted.
+	Outside []string
+	// Globs are the patterns, outside the inputs, whose matches a tool is known to enumerate.
+	Globs []string
+	// Whole is a directory of which every file counts, or "".
+	Whole string
+	// Partial is set if the run does not show that the Unit no longer needs a file.
+	Partial bool
+}
 
-// RecordReads returns the entries for some files that a tool has read. read has all files that it read, sorted.
+// RecordReads returns the reads of a deployment record, given the earlier ones and the observation of a run in this tree.
 //
-// A tool that has read all files with one extension below a directory has probably listed them, and would read a new one too. The record
-// then also has the key DIRECTORY/**/*.EXTENSION, or DIRECTORY/**/* if the tool read everything there and that is more than one file.
-func (x *Index) RecordReads(files, read []string) resource.Reads {
-	record := resource.Reads{}
-	tried := map[string]bool{}
-	for _, file := range files {
-		if !utf8.ValidString(file) { // JSON cannot hold it
+// A script may skip a file because its work is done, so an earlier entry stays while its content is the same. A tool that has read all
+// files with one extension below a directory may have searched for them, and would read a new one too. The record then has that pattern.
+func (x *Index) RecordReads(earlier resource.Reads, seen Observation) resource.Reads {
+	record := x.keptReads(earlier, seen)
+	tried := map[filePattern]bool{}
+	for _, file := range seen.Outside {
+		if !utf8.ValidString(file) || isBelow(file, seen.Whole) { // JSON cannot hold an invalid name
 			continue
 		}
 		record[file] = x.ID(file)
 		for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
-			for _, extension := range []string{path.Ext(file), ""} {
-				key := dir + anyFile + extension
-				if !tried[key] && x.wasListed(dir, extension, read) {
-					record[key] = x.ID(dir)
+			for _, pattern := range []filePattern{{dir, path.Ext(file)}, {dir, ""}} {
+				if !tried[pattern] && x.isNewPattern(pattern, seen) {
+					record[pattern.key()] = x.ID(dir)
 				}
-				tried[key] = true
+				tried[pattern] = true
 			}
 		}
+	}
+	for _, glob := range seen.Globs {
+		record[globPrefix+glob] = globValue
+	}
+	if seen.Whole != "" {
+		record[path.Join(seen.Whole, everything)] = x.ID(seen.Whole)
 	}
 	return record
 }
 
-// wasListed reports whether a tool seems to have searched a directory for the files with an extension, or for all files if that is "".
-func (x *Index) wasListed(dir, extension string, read []string) bool {
-	count := x.countIfRead(dir, extension, read)
-	return count > 1 || (count == 1 && extension != "")
-}
-
-// countIfRead returns the number of ordinaryFiles, or -1 if the sorted list read lacks one of them.
-func (x *Index) countIfRead(dir, ending string, read []string) (count int) {
-	for file := range x.ordinaryFiles(dir, ending) {
-		if _, wasRead := slices.BinarySearch(read, file); !wasRead {
-			return -1
-		}
-		count++
-	}
-	return count
-}
-
-// KeptReads returns the entries of an earlier record that still count after a run that read some files, sorted. A file stays while its
-// content is the same. A pattern stays while one of its files stays or was read, because a script may read only the new ones.
-func (x *Index) KeptReads(record resource.Reads, read []string) resource.Reads {
-	counts := func(file string) bool {
-		_, wasRead := slices.BinarySearch(read, file)
-		return wasRead || (record[file] != "" && record[file] == x.ID(file))
-	}
+// keptReads returns the entries of an earlier record that still count. It never keeps a whole directory: Observation.Whole decides that.
+func (x *Index) keptReads(earlier resource.Reads, seen Observation) resource.Reads {
+	counts := func(file string) bool { return seen.Read[file] || earlier[file] == x.ID(file) }
 	kept := resource.Reads{}
-	for key, id := range record {
-		name, extension, isPattern := strings.Cut(key, anyFile)
-		if x.ID(name) == id || (isPattern && slices.ContainsFunc(slices.Collect(x.ordinaryFiles(name, extension)), counts)) {
-			kept[key] = x.ID(name)
+	for key, id := range earlier {
+		switch k := parseReadKey(key); {
+		case k.kind == wholeKey:
+		case seen.Partial:
+			kept[key] = id
+		case k.kind == globKey:
+		case x.ID(k.name) == id, k.kind == patternKey && x.stillSearched(k.pattern(), seen.Listed, counts):
+			kept[key] = x.ID(k.name)
 		}
 	}
 	return kept
 }
 
-// FilesRead returns the paths that a record names, which need not exist, and the files of this tree that its patterns match, sorted.
-func (x *Index) FilesRead(record resource.Reads) []string {
+// isNewPattern reports whether a run has searched for a pattern and read all its matches. A single file does not stand for all files.
+func (x *Index) isNewPattern(p filePattern, seen Observation) bool {
+	isRead := func(file string) bool { return seen.Read[file] }
+	if !x.allMatch(p, isRead) {
+		return false
+	}
+	matches := slices.Collect(x.matches(p))
+	return (len(matches) > 1 || p.ending != "") && x.searched(p.dir, matches, seen.Listed)
+}
+
+// stillSearched reports whether a recorded pattern stays. A script may read only its new matches, or only some of them. The pattern was
+// a wrong guess if the run has ignored a match, and nothing else suggests a search.
+func (x *Index) stillSearched(p filePattern, listed map[string]bool, counts func(file string) bool) bool {
+	matches := slices.Collect(x.matches(p))
+	used := slices.DeleteFunc(slices.Clone(matches), func(file string) bool { return !counts(file) })
+	return len(used) > 0 && (len(used) == len(matches) || x.searched(p.dir, used, listed))
+}
+
+// numbered matches the name of a directory in a sequence, such as that of a migration.
+var numbered = regexp.MustCompile(`^[vV]?[0-9]`)
+
+// searched reports whether a tool that used some files below a directory may have looked there for more. It need not list the directory
+// for that: it can ask Git, or probe for names. So only files of a single subdirectory among several count as read by their names.
+func (x *Index) searched(dir string, used []string, listed map[string]bool) bool {
+	subdirectories := map[string]bool{}
+	for _, file := range used {
+		name, _, isDeeper := strings.Cut(strings.TrimPrefix(file, dir+"/"), "/")
+		if listed[dir] || !isDeeper || numbered.MatchString(name) {
+			return true
+		}
+		subdirectories[name] = true
+	}
+	return len(subdirectories) > 1 || (len(subdirectories) == 1 && x.countSubdirectories(dir) == 1)
+}
+
+func (x *Index) countSubdirectories(dir string) (count int) {
+	e := x.entryAt(dir)
+	if e == nil { // it has become a link
+		return 0
+	}
+	for _, child := range e.children {
+		if child.dir() {
+			count++
+		}
+	}
+	return count
+}
+
+// FilesRead returns the paths whose content counts according to a record, sorted. These are the paths that it names, which need not exist,
+// and the files of this tree that its patterns match. A whole directory stands for its files apart from metadata and documents.
+func (x *Index) FilesRead(record resource.Reads, isDocument func(file string) bool) []string {
 	files := map[string]bool{}
 	for key := range record {
-		dir, extension, isPattern := strings.Cut(key, anyFile)
-		if !isPattern {
-			files[key] = true
-			continue
-		}
-		for file := range x.ordinaryFiles(dir, extension) {
-			files[file] = true
+		switch k := parseReadKey(key); k.kind {
+		case fileKey:
+			files[k.name] = true
+		case patternKey:
+			for file := range x.matches(k.pattern()) {
+				files[file] = true
+			}
+		case wholeKey:
+			for file := range x.Below(k.name) {
+				if !IsMetadata(file.Path) && !isDocument(file.Path) {
+					files[file.Path] = true
+				}
+			}
 		}
 	}
 	return slices.Sorted(maps.Keys(files))
 }
 
-// AllRead reports whether the sorted list read has every file below a directory, apart from hidden files and metadata.
-func (x *Index) AllRead(dir string, read []string) bool { return x.countIfRead(dir, "", read) >= 0 }
+// AllRead reports whether isRead holds for every file below a directory, apart from hidden files and metadata.
+func (x *Index) AllRead(dir string, isRead func(file string) bool) bool {
+	return x.allMatch(filePattern{dir: dir}, isRead)
+}
 
-// ordinaryFiles yields the regular files below a directory whose names have an ending. It leaves out hidden files and metadata, which
-// tools often skip.
-func (x *Index) ordinaryFiles(dir, ending string) iter.Seq[string] {
+func (x *Index) allMatch(p filePattern, holds func(file string) bool) bool {
+	for file := range x.matches(p) {
+		if !holds(file) {
+			return false
+		}
+	}
+	return true
+}
+
+// matches yields the regular files of a pattern. It leaves out hidden files and metadata, which tools often skip.
+func (x *Index) matches(p filePattern) iter.Seq[string] {
 	return func(yield func(string) bool) {
-		for file := range x.Below(dir) {
-			hidden := strings.Contains("/"+strings.TrimPrefix(file.Path, dir+"/"), "/.")
+		for file := range x.Below(p.dir) {
+			hidden := strings.Contains("/"+strings.TrimPrefix(file.Path, p.dir+"/"), "/.")
 			regular := !file.Symlink() && file.Mode != ModeSubmodule
-			matches := regular && !hidden && strings.HasSuffix(file.Path, ending) && !IsMetadata(file.Path)
+			matches := regular && !hidden && strings.HasSuffix(file.Path, p.ending) && !IsMetadata(file.Path)
 			if matches && !yield(file.Path) {
 				return
 			}
 		}
 	}
 }
+
+func isBelow(file, dir string) bool { return dir == "." || strings.HasPrefix(file, dir+"/") }
 
 var metadataNames = regexp.MustCompile(`^(\.(git|docker|helm|terraform|npm)ignore|\.git(attributes|keep|modules)|\.editorconfig|\.tool-versions|` +
 	`\.(terraform|opentofu|terragrunt)-version|\.?mise\.toml|(README|LICENSE|CHANGELOG)(\.md|\.txt)?)$`)

@@ -4,14 +4,16 @@ import (
 	"errors"
 	"maps"
 	"os"
+	"path"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// Reads returns the sorted files of the tree that have been read, and not rewritten, since Acquire. It relies on access times,
-// so it sees the reads of all processes and does not slow them. observed is false if the file system records no access times.
+// Reads returns the sorted files of the tree that have been read, and not rewritten, since Acquire or MarkUnread. It relies on access
+// times, so it sees the reads of all processes and does not slow them. observed is false if the file system records no access times.
 func (c *Checkout) Reads() (files []string, observed bool) {
 	if !c.pool.recordsReads() {
 		return nil, false
@@ -35,20 +37,89 @@ func (c *Checkout) wasRead(name string) bool {
 	return unchanged && platform.AccessTime(info).After(platform.AccessTime(c.files.written[name].info))
 }
 
-// probeAccessTimes reports whether reading a file in dir updates its access time. A mount with noatime does not.
-func probeAccessTimes(dir string) bool {
+// Listed returns the sorted directories of the tree whose entries have been read since Acquire or MarkUnread. It returns all directories
+// if the file system does not record that.
+func (c *Checkout) Listed() []string {
+	if !c.pool.recordsListings() {
+		return slices.Sorted(slices.Values(c.index.root.appendDirectories(nil)))
+	}
+	c.files.collect()
+	candidates := slices.Collect(maps.Keys(c.files.watcher.opened))
+	if c.files.current == nil {
+		candidates = c.index.root.appendDirectories(nil)
+	}
+	slices.Sort(candidates)
+	return slices.DeleteFunc(candidates, func(dir string) bool {
+		info, err := os.Lstat(filepath.Join(c.dir, dir))
+		return err != nil || !wasAccessed(info)
+	})
+}
+
+// appendDirectories adds the paths of a directory and of those below it to a list.
+func (e *entry) appendDirectories(dirs []string) []string {
+	dirs = append(dirs, path.Clean(e.file.Path))
+	for _, child := range e.children {
+		if child.dir() {
+			dirs = child.appendDirectories(dirs)
+		}
+	}
+	return dirs
+}
+
+// MarkUnread resets the access times of files and directories, so that Reads and Listed report only their next use. A path for which that
+// fails stays in those lists.
+func (c *Checkout) MarkUnread(names []string) {
+	root, err := os.OpenRoot(c.dir)
+	if err != nil {
+		return
+	}
+	defer func() { _ = root.Close() }()
+	for _, name := range names {
+		last := c.files.written[name]
+		before, unchanged := c.status(name)
+		markUnread(root, name)
+		if !unchanged || !equalStatus(last.info, before) {
+			continue
+		}
+		// The file has a new change time, for which the next reset would write it again.
+		if after, unchanged := c.status(name); unchanged && !wasAccessed(after) {
+			c.files.written[name] = writtenFile{last.file, after}
+		}
+	}
+}
+
+// markUnread sets only the access time, which a watcher does not report as a change.
+func markUnread(root *os.Root, name string) {
+	_ = root.Chtimes(name, time.Unix(unreadTime, 0), time.Time{}) // otherwise it counts as read, which is the safe error
+}
+
+func wasAccessed(info os.FileInfo) bool { return platform.AccessTime(info).Unix() > FileTime }
+
+// probeReads reports whether reading a file in dir updates its access time. A mount with noatime does not.
+func probeReads(dir string) bool {
 	probe, err := os.CreateTemp(dir, "probe-")
 	if err != nil {
 		return false
 	}
-	defer func() { _ = os.Remove(probe.Name()) }() // otherwise it is removed with dir
 	_, err = probe.WriteString("probe")
-	if errors.Join(err, probe.Close(), os.Chtimes(probe.Name(), time.Unix(unreadTime, 0), time.Unix(FileTime, 0))) != nil {
+	return errors.Join(err, probe.Close()) == nil && probeAccess(probe.Name(), os.ReadFile)
+}
+
+// probeListings reports whether listing a directory in dir updates its access time. A mount with nodiratime does not.
+func probeListings(dir string) bool {
+	probe, err := os.MkdirTemp(dir, "probe-")
+	return err == nil && probeAccess(probe, os.ReadDir)
+}
+
+// probeAccess reports whether read updates the access time of a path, and removes that path.
+func probeAccess[T any](probe string, read func(string) (T, error)) bool {
+	defer func() { _ = os.Remove(probe) }() // otherwise it is removed with the pool's directory
+	if err := os.Chtimes(probe, time.Unix(unreadTime, 0), time.Unix(FileTime, 0)); err != nil {
 		return false
 	}
-	if _, err := os.ReadFile(probe.Name()); err != nil {
+	if _, err := read(probe); err != nil {
 		return false
 	}
-	info, err := os.Lstat(probe.Name())
-	return err == nil && platform.AccessTime(info).Unix() > FileTime
+	info, err := os.Lstat(probe)
+	return err == nil && wasAccessed(info)
 }

@@ -67,16 +67,3 @@ func TestSubmoduleIsHashedByItsCommit(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
-
-func TestSubmoduleOf(t *testing.T) {
-	t.Parallel()
-	x := index(t, withSubmodules())
-	for name, want := range map[string]string{
-		"vendor/library": "vendor/library", "vendor/library/a/b": "vendor/library", "linked/network": "vendor/library",
-		"vendor": "", "vendor/library2": "", "missing/module": "", ".": "",
-	} {
-		if got, found := x.SubmoduleOf(name); got != want || found != (want != "") {
-			t.Errorf("%s: want %q, got %q and %t", name, want, got, found)
-		}
-	}
-}

@@ -23,6 +23,8 @@ type watcher struct {
 	file  *os.File // owns fd; nil after a failure
 	fd    int
 	paths map[int]string // by watch descriptor
+	// opened has the directories that were opened, and so may have been listed. Its user clears it.
+	opened map[string]bool
 }
 
 const watchedEvents = unix.IN_MODIFY | unix.IN_CLOSE_WRITE | unix.IN_ATTRIB | unix.IN_CREATE | unix.IN_DELETE | unix.IN_MOVE |
@@ -33,7 +35,7 @@ func (w *watcher) start(dir string) {
 	if err != nil {
 		return // without a watcher, every reset scans the checkout
 	}
-	*w = watcher{dir: dir, file: os.NewFile(uintptr(fd), "inotify"), fd: fd, paths: map[int]string{}}
+	*w = watcher{dir: dir, file: os.NewFile(uintptr(fd), "inotify"), fd: fd, paths: map[int]string{}, opened: map[string]bool{}}
 }
 
 func (w *watcher) stop() {
@@ -75,6 +77,8 @@ func (w *watcher) changes() (paths []string, complete bool) {
 			complete = complete && known && err == nil
 			if event.Mask != unix.IN_OPEN|unix.IN_ISDIR { // listing a directory is no reason to scan everything below it
 				changed[path.Join(".", watched, string(name))] = true
+			} else if len(name) == 0 {
+				w.opened[path.Clean(watched)] = true
 			}
 			if event.Mask&unix.IN_IGNORED != 0 {
 				delete(w.paths, int(event.Wd))

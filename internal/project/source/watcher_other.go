@@ -3,7 +3,7 @@
 package source
 
 // A watcher never knows what changed on this platform, so every reset scans the checkout.
-type watcher struct{}
+type watcher struct{ opened map[string]bool }
 
 func (*watcher) start(string)                             {}
 func (*watcher) stop()                                    {}

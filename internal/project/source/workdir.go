@@ -83,6 +83,9 @@ func (c *workDir) reset(ctx context.Context, index *Index) error {
 		for _, name := range changed { // sorted, so a directory is restored before its entries
 			err = errors.Join(err, c.resetPath(ctx, index, root, name))
 		}
+		for dir := range c.watcher.opened {
+			markUnread(root, dir)
+		}
 	} else {
 		changed = []string{"."}
 		err = c.resetDir(ctx, index, root, ".", index.root)
@@ -95,6 +98,7 @@ func (c *workDir) reset(ctx context.Context, index *Index) error {
 	if own, _ := c.watcher.changes(); len(own) == 0 && len(changed) > 0 {
 		c.watcher.stop()
 	}
+	clear(c.watcher.opened)
 	c.current = index
 	info, err := root.Lstat(".")
 	if err != nil {

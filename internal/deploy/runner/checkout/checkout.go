@@ -56,6 +56,8 @@ type Call struct {
 	TempDir string
 	// Reads are those of the Unit's deployment record.
 	Reads resource.Reads
+	// Applies is set if the call deploys the Unit.
+	Applies bool
 	// Warn receives the warnings about the Unit. Nil skips all checks, for a call that does not deploy the source.
 	Warn func(*report.Explanation)
 }
@@ -74,8 +76,15 @@ type Checkout struct {
 	analysis driver.Analysis
 	usage    driver.FileUsage
 	inputs   inputs
-	// prepared holds the files that the prepare commands read.
-	prepared []string
+	filters  filters
+	// isNew reports whether the last deployment lacked a file with a Git filter. It is nil if that is no reason to refuse the call.
+	isNew func(file string) bool
+
+	// periods are those that have ended, and copies the files that they have copied, by absolute path.
+	periods []period
+	copies  map[string]fileCopy
+	// preparing is set while the prepare commands run.
+	preparing bool
 	// observed caches observe.
 	observed func() observation
 	// followed are the reads that count as inputs. refused is set once the others have failed the call.
@@ -100,7 +109,8 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 	if err != nil {
 		return ctx, nil, err
 	}
-	c := &Checkout{sources: s, call: call, index: index, date: request.Date}
+	c := &Checkout{sources: s, call: call, index: index, date: request.Date, copies: map[string]fileCopy{},
+		filters: filters{attributes: index.Attributes(), store: s.Store, smudges: map[string]bool{}}}
 	c.observed = sync.OnceValue(c.observe)
 	if !call.Source.SelectsNoFiles() {
 		c.followed = call.Reads
@@ -114,7 +124,7 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 		// The driver wants files with the current time. But Git reads every file that is as new as its index, and Close would
 		// report those reads as missing inputs. So only the Unit's own files are dated now, and all others a little earlier.
 		request.Date = s.Pool.started.Add(-time.Second)
-		request.Fresh = append(c.inputs.Sorted(), c.inputs.dir)
+		request.Fresh = c.freshPaths()
 	}
 	if ctx.Value(holdingKey{}) != nil {
 		call.Unit = "" // a nested call gets a random path, see place
@@ -130,6 +140,25 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 		return ctx, nil, err
 	}
 	return driver.WithInheritedLock(ctx, c.place.lock), c, nil
+}
+
+// freshPaths returns the paths of the Unit's own files. At the root, it leaves out those with a Git filter, because a read of one can
+// fail the call.
+func (c *Checkout) freshPaths() []string {
+	own := append(c.inputs.Sorted(), c.inputs.dir)
+	if c.inputs.dir != "." {
+		return own
+	}
+	var filtered []string
+	for file := range c.index.Below(".") {
+		if c.filters.of(file.Path) != "" {
+			filtered = append(filtered, file.Path)
+		}
+	}
+	if len(filtered) == 0 {
+		return own
+	}
+	return c.index.Omissions(pathsOf(own), pathsOf(filtered))
 }
 
 func (c *Checkout) release() {
@@ -160,13 +189,12 @@ func (s *Sources) Whole(ctx context.Context, revision string) (*source.Checkout,
 // Dir returns the absolute path of the repository root in the checkout.
 func (c *Checkout) Dir() string { return c.files.Dir() }
 
-// Close warns about files and submodules that the call used although they are not inputs, and releases the checkout.
+// Close warns about files that the call used although they are not inputs, and releases the checkout.
 func (c *Checkout) Close() {
 	defer c.release()
 	if c.call.Warn == nil {
 		return
 	}
-	c.checkSubmodules()
 	seen := c.observed()
 	if !seen.available {
 		c.sources.Pool.noteOnce(report.Notef("NOTE", "the temporary directory records no access times, so missing source.extraInputs go unnoticed; "+
@@ -174,7 +202,7 @@ func (c *Checkout) Close() {
 		return
 	}
 	c.checkReads(seen)
-	c.suggestExclusions(seen.read)
+	c.suggestExclusions(seen)
 }
 
 // Prepare sets the fields of u that describe the checkout, runs spec.prepare and checks the working tree. For a build
@@ -194,8 +222,14 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 	u.Checkout.HasCopiedFiles = func() bool { return c.analysis.CopiedFiles != nil && len(c.analysis.CopiedFiles()) > 0 }
 	u.Checkout.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
 	u.Checkout.RefuseUnlistedReads = c.refuseUnlistedReads
+	u.Checkout.SortReads = c.endPeriod
+	if c.runsFiles() && !u.Mode.RolledBack {
+		c.isNew = c.lackedBy(ctx, u.Previous)
+	}
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
-		return c.prepare(ctx, *u)
+		err := c.prepare(ctx, *u)
+		u.Checkout.CheckScript = c.refuseConvertedReads // not for the prepare commands, which may read a file to decrypt it
+		return err
 	}
 	done := false
 	u.Checkout.Prepare = func(ctx context.Context) error {
@@ -210,8 +244,10 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 
 func (c *Checkout) prepare(ctx context.Context, u driver.Unit) error {
 	if scripts := resource.SettingsOf(u.Spec).Prepare; len(scripts) > 0 {
+		c.preparing = true
 		err := u.RunScripts(ctx, func() error { return c.runPrepare(ctx, u, scripts) })
-		c.prepared, _ = c.files.Reads() // Close reports if they cannot be observed
+		c.endPeriod()
+		c.preparing = false
 		if err != nil && c.call.Warn != nil {
 			c.warnUntracked(c.worktree(ctx).lacking(c.named(scripts)))
 		}

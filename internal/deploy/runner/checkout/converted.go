@@ -2,9 +2,12 @@ package checkout
 
 import (
 	"bytes"
+	"context"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -16,50 +19,127 @@ import (
 // checkConverted looks for files that Git converted in the user's working tree, for example by decrypting them with git-crypt. The
 // checkout has them as they were committed, so the tool would get other content than the user sees.
 //
-// A file that a filter converted is an error if the tool is known to need it, and a warning if it may. A conversion that is built into
-// Git, such as that of line endings, is a warning, and only for a file that the tool is known to read.
+// A file that a filter converted is an error if the tool is known to need it, or if it is new to a script. Otherwise it is a warning. A
+// conversion that is built into Git, such as that of line endings, is a warning, and only for a file that the tool is known to read.
 func (c *Checkout) checkConverted(w worktree) error {
-	attributes := c.index.Attributes()
 	certain := c.certainReads()
-	smudges := map[string]bool{} // by filter: whether the user's clone runs it when it checks files out
+	named := sync.OnceValue(c.namedByScripts)
 	var optional, required []string
 	for _, name := range pathsOf(c.inputs.Sorted(), certain.Sorted()).Sorted() {
 		for committed := range c.index.Below(name) {
-			conversion := attributes.Of(committed.Path)
-			if _, asked := smudges[conversion.Filter]; !asked && conversion.Filter != "" {
-				smudges[conversion.Filter] = c.sources.Store.Clone.Smudges(conversion.Filter)
-			}
-			filtered := smudges[conversion.Filter]
+			filtered := c.filters.of(committed.Path) != ""
 			read := certain.Covers(committed.Path)
-			builtinMatters := read && conversion.Builtin != ""
+			builtinMatters := read && c.filters.attributes.Of(committed.Path).Builtin != ""
 			if !filtered && !builtinMatters {
 				continue
 			}
 			file, differs := w.converted(committed)
+			if !differs {
+				continue
+			}
+			// A script at the root has the files of all teams as inputs, so it must name the file. Otherwise refuseConvertedReads decides.
+			newToScript := c.isNew != nil && (c.inputs.dir != "." || named()[file.Path]) && c.isNew(file.Path)
 			switch {
-			case !differs:
-			case !filtered:
-				optional = append(optional, fmt.Sprintf("%s (%s)", file.Path, conversion.Builtin))
-			case read || c.needs(file) == driver.Required:
-				required = append(required, fmt.Sprintf("%s (filter=%s)", file.Path, conversion.Filter))
-			case c.needs(file) == driver.Optional:
-				optional = append(optional, fmt.Sprintf("%s (filter=%s)", file.Path, conversion.Filter))
+			case filtered && (read || newToScript || c.needs(file) == driver.Required):
+				required = append(required, c.filters.describe(file.Path))
+			case !filtered, c.needs(file) == driver.Optional:
+				optional = append(optional, c.filters.describe(file.Path))
 			}
 		}
 	}
-	fix := "commit them without the conversion"
-	if resource.HasPrepare(c.call.Kind) {
-		fix = "convert them with spec.prepare, or " + fix
-	}
 	if len(optional) > 0 {
 		c.call.Warn(report.Explain("Git converts %s in the working tree, but this Unit gets the committed content", report.Names(optional)).
-			Advising("if that matters, %s", fix))
+			Advising("if that matters, %s", c.conversionRemedy()))
 	}
-	if len(required) > 0 {
-		return fmt.Errorf("the tool reads files that Git converts in the working tree, but the Unit's checkout has them as they were committed: %s; %s",
-			wording.Some(required, 3), fix)
+	if len(required) == 0 {
+		return nil
 	}
-	return nil
+	if c.runsFiles() {
+		return convertedError("the script may read", required, c.conversionRemedy())
+	}
+	return convertedError("the tool reads", required, c.conversionRemedy())
+}
+
+// refuseConvertedReads implements driver.Checkout.CheckScript. It returns an error if a deployment's script has read the committed content
+// of a converted file that is new to it. That covers the files which checkConverted cannot attribute to the Unit beforehand.
+func (c *Checkout) refuseConvertedReads(ctx context.Context) error {
+	if c.isNew == nil || !c.call.Applies || c.call.Warn == nil || c.sources.Root == "" {
+		return nil
+	}
+	seen := c.observed()
+	outside := map[string]bool{}
+	if !c.call.Source.SelectsNoFiles() {
+		outside = setOf(seen.Outside)
+	}
+	inWhole := pathsOf([]string{c.wholeDirectory(seen, false)}).Covers
+	w := c.worktree(ctx)
+	var refused []string
+	for _, name := range slices.Sorted(maps.Keys(seen.last.read)) {
+		isInput := c.inputs.Covers(name) || outside[name] || inWhole(name)
+		if !isInput || c.filters.of(name) == "" {
+			continue
+		}
+		newlyRead := outside[name] && !inWhole(name) && c.call.Reads != nil && c.call.Reads[name] == ""
+		committed, _ := c.index.Entry(name)
+		if _, differs := w.converted(committed); differs && (newlyRead || c.isNew(name)) {
+			refused = append(refused, c.filters.describe(name))
+		}
+	}
+	if len(refused) == 0 {
+		return nil
+	}
+	return convertedError("the script has read", refused, c.conversionRemedy())
+}
+
+func convertedError(reader string, files []string, remedy string) error {
+	return fmt.Errorf("%s files that Git converts in the working tree, but the Unit's checkout has them as they were committed: %s; %s",
+		reader, wording.Some(files, 3), remedy)
+}
+
+func (c *Checkout) conversionRemedy() string {
+	const commit = "commit them without the conversion"
+	switch {
+	case c.runsFiles():
+		return "convert them with spec.prepare, leave those that it does not need out of source.inputs, or " + commit
+	case resource.HasPrepare(c.call.Kind):
+		return "convert them with spec.prepare, or " + commit
+	}
+	return commit
+}
+
+// lackedBy returns a function that reports whether the last deployment lacked a file, or had it without a filter. If that deployment cannot
+// be read, the Unit may already run with the file.
+func (c *Checkout) lackedBy(ctx context.Context, previous driver.Previous) func(file string) bool {
+	lacked := sync.OnceValue(func() func(string) bool {
+		if previous.Spec == nil {
+			return func(string) bool { return true }
+		}
+		spec := previous.Spec(ctx)
+		revision := spec.Path("source", "revision").Str()
+		if revision == "" {
+			return func(string) bool { return spec != nil }
+		}
+		deployed, err := c.sources.Index(ctx, revision)
+		if err != nil {
+			return func(string) bool { return false }
+		}
+		attributes := deployed.Attributes()
+		return func(file string) bool {
+			_, had := deployed.Entry(file)
+			return !had || attributes.Of(file).Filter == ""
+		}
+	})
+	return func(file string) bool { return lacked()(file) }
+}
+
+// namedByScripts guesses the paths that the files which the spec names refer to.
+func (c *Checkout) namedByScripts() map[string]bool {
+	var texts []string
+	for _, name := range c.namedBySpec() {
+		data, _ := c.index.FileSystem().ReadFile(name) // most words are no file
+		texts = append(texts, string(data))
+	}
+	return setOf(c.named(texts))
 }
 
 // certainReads returns the committed files that static analysis shows the tool to read.

@@ -6,43 +6,84 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// withoutIdleCopies removes from missed the files that a tool read only to copy them. read are all files that the tool read, and missed
-// are those among them that are not inputs of the Unit.
+// A fileCopy is a copy of a committed file that is not an input.
 //
-// Terragrunt, for example, copies a whole directory of modules to run one of them, and so reads them all. The other modules should not be
-// reported as missing inputs. Copies are recognized by their paths among the files that the call has left. A file stays in missed if it
-// has no copy, or if one of its copies was read after it was written.
-func (c *Checkout) withoutIdleCopies(missed, read []string) []string {
-	if len(missed) == 0 {
-		return nil
+// Terragrunt, for example, copies a whole directory of modules to run one of them, and so reads them all. The other modules are no
+// inputs of the Unit. A file of such a tree counts only if its copy is read, or if it is read itself in another period.
+type fileCopy struct {
+	original string
+	// written is the change time of the copy.
+	written time.Time
+	// counted is set once a period has the read of the copy.
+	counted bool
+}
+
+// wasRead reports whether the copy at a path has been read since it was written. One that is gone may have been.
+func (f fileCopy) wasRead(name string) bool {
+	info, err := os.Lstat(name)
+	return err != nil || platform.AccessTime(info).After(f.written)
+}
+
+// findCopies returns the copies that the current period has made, by their absolute paths, and the directories that it has copied. read
+// has the files that it has opened. Copies are recognized by their paths among the files that the call has left.
+func (c *Checkout) findCopies(read map[string]bool) (made map[string]fileCopy, trees *source.Paths) {
+	made, trees = map[string]fileCopy{}, &source.Paths{}
+	copiable := c.copiableDirectories(read)
+	if len(copiable) == 0 {
+		return made, trees
 	}
+	var inputs []string
 	byName := map[string][]string{}
-	for _, file := range missed {
-		byName[path.Base(file)] = append(byName[path.Base(file)], file)
+	for file := range read {
+		if c.inputs.Covers(file) {
+			inputs = append(inputs, file)
+		} else {
+			byName[path.Base(file)] = append(byName[path.Base(file)], file)
+		}
 	}
-	surrounds := map[treeCopy]bool{} // caches surroundsInput
-	copied := map[string]bool{}
-	used := map[string]bool{}
+	isCopy := map[treeCopy]bool{} // caches hasAny
 	c.eachNewFile(func(name string, entry fs.DirEntry) {
 		for _, original := range byName[entry.Name()] {
 			tree := copyOf(original, name)
-			if _, known := surrounds[tree]; !known {
-				surrounds[tree] = c.surroundsInput(tree, read)
-			}
-			if !surrounds[tree] {
+			if !copiable[tree.from] {
 				continue
 			}
-			if info, err := entry.Info(); err == nil {
-				copied[original] = true
-				used[original] = used[original] || platform.AccessTime(info).After(platform.ChangeTime(info))
+			if _, known := isCopy[tree]; !known {
+				isCopy[tree] = tree.hasAny(inputs)
+			}
+			if !isCopy[tree] {
+				continue
+			}
+			if info, err := entry.Info(); err == nil && !platform.ChangeTime(info).Equal(c.copies[name].written) {
+				made[name] = fileCopy{original: original, written: platform.ChangeTime(info)}
+				trees.Add(tree.from)
 			}
 		}
 	})
-	return slices.DeleteFunc(missed, func(file string) bool { return copied[file] && !used[file] })
+	return made, trees
+}
+
+// copiableDirectories returns the directories that were read in full, and that have both inputs and other files.
+func (c *Checkout) copiableDirectories(read map[string]bool) map[string]bool {
+	copiable, tried := map[string]bool{}, map[string]bool{}
+	for file := range read {
+		if c.inputs.Covers(file) {
+			continue
+		}
+		for dir := path.Dir(file); !tried[dir]; dir = path.Dir(dir) {
+			tried[dir] = true
+			if c.inputs.Overlaps(dir) && c.allRead(dir, read) {
+				copiable[dir] = true
+			}
+		}
+	}
+	return copiable
 }
 
 // eachNewFile visits the regular files that the call has left in its directories.
@@ -72,15 +113,14 @@ func copyOf(original, duplicate string) treeCopy {
 	return treeCopy{original, duplicate}
 }
 
-// surroundsInput reports whether tree really is a copy of a directory that contains an input of the Unit. It is if the whole directory
-// was read, and the input exists in the copy.
-func (c *Checkout) surroundsInput(tree treeCopy, read []string) bool {
-	return c.index.AllRead(tree.from, read) && slices.ContainsFunc(read, func(file string) bool {
-		below, err := filepath.Rel(tree.from, file)
-		if err != nil || !filepath.IsLocal(below) || !c.inputs.Covers(file) {
+// hasAny reports whether the supposed copy has one of some files of the repository.
+func (t treeCopy) hasAny(files []string) bool {
+	return slices.ContainsFunc(files, func(file string) bool {
+		below, err := filepath.Rel(t.from, file)
+		if err != nil || !filepath.IsLocal(below) {
 			return false
 		}
-		_, err = os.Lstat(filepath.Join(tree.to, below))
+		_, err = os.Lstat(filepath.Join(t.to, below))
 		return err == nil
 	})
 }

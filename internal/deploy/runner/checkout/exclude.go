@@ -1,7 +1,9 @@
 package checkout
 
 import (
+	"maps"
 	"path"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -46,14 +48,17 @@ func (c *Checkout) needed() *source.Paths {
 const worthExcluding = 32 << 20
 
 // suggestExclusions names large paths that a call did not use, once per run that has several checkouts.
-func (c *Checkout) suggestExclusions(read []string) {
+func (c *Checkout) suggestExclusions(seen observation) {
 	pool := c.sources.Pool
 	copies := pool.checkouts.Copies()
 	if copies < 2 || pool.sized.Load() {
 		return
 	}
 	used := c.needed()
-	used.Add(read...)
+	used.Add(slices.Collect(maps.Keys(seen.Read))...)
+	if seen.scanned != "" {
+		used.Add(seen.scanned)
+	}
 	if used.Covers(".") || pool.sized.Swap(true) {
 		return
 	}

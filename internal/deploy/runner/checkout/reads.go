@@ -2,48 +2,22 @@ package checkout
 
 import (
 	"encoding/json"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// An observation has the committed files that a call has read.
-type observation struct {
-	// available is false if the file system records no access times.
-	available bool
-	// read are all files, sorted, and unlisted are those among them that are not inputs of the Unit.
-	read, unlisted []string
-	// scan is set if a tool read the whole repository, so that unlisted says nothing about the Unit.
-	scan bool
-}
-
-// observe looks at the files of the checkout, once the call's tools have ended.
-func (c *Checkout) observe() observation {
-	read, available := c.files.Reads()
-	incidental := pathsOf(c.usage.Incidental)
-	if c.call.Source.SelectsNoFiles() { // the user has said that no file of the directory counts
-		incidental.Add(c.inputs.dir)
-	}
-	unlisted := slices.DeleteFunc(slices.Clone(read), func(file string) bool {
-		_, byPrepare := slices.BinarySearch(c.prepared, file)
-		harmless := incidental.Covers(file) && !byPrepare
-		return c.inputs.Covers(file) || source.IsMetadata(file) || harmless
-	})
-	unlisted = c.withoutIdleCopies(unlisted, read)
-	return observation{available: available, read: read, unlisted: unlisted, scan: scanned(unlisted, read, c.index)}
-}
-
 // RecordReads returns the reads for the deployment record after a successful call, or nil if they cannot be observed. Their files become
 // inputs, so Close no longer warns about them.
 //
-// A script may skip a file because its work is done, so an earlier entry stays while its file is unchanged. In a rollback all of them
-// stay, because the Unit will return to newer files.
+// All earlier entries stay in a rollback, because the Unit will return to newer files, and after a scan, which hides the other reads.
 func (c *Checkout) RecordReads(isRollback bool) resource.Reads {
 	seen := c.observed()
 	if !seen.available {
@@ -52,37 +26,69 @@ func (c *Checkout) RecordReads(isRollback bool) resource.Reads {
 	if c.call.Source.SelectsNoFiles() {
 		return resource.Reads{}
 	}
-	record := c.index.KeptReads(c.followed, seen.read)
-	if isRollback {
-		maps.Copy(record, c.followed)
-	}
-	if !seen.scan {
-		maps.Copy(record, c.index.RecordReads(seen.unlisted, seen.read))
-	}
-	c.followed = record
-	return record
+	seen.Globs = c.outsideGlobs()
+	seen.Whole = c.wholeDirectory(seen, isRollback)
+	seen.Partial = isRollback || seen.scanned != ""
+	c.followed = c.index.RecordReads(c.call.Reads, seen.Observation)
+	return c.followed
 }
+
+// outsideGlobs returns the patterns that the source enumerates, as Terraform's fileset does, unless the inputs have all possible matches.
+func (c *Checkout) outsideGlobs() (globs []string) {
+	for _, read := range c.usage.Reads {
+		if dir, _ := doublestar.SplitPattern(read.Pattern); read.Listing && !c.inputs.Covers(dir) {
+			globs = append(globs, read.Pattern)
+		}
+	}
+	return globs
+}
+
+// wholeDirectory returns the directory of which the Unit follows every file, or "". That is for a script without source.inputs that has
+// read everything in a deployment. A mirror later reads only the files that differ, so the directory stays while the script lists it.
+func (c *Checkout) wholeDirectory(seen observation, isRollback bool) string {
+	earlier := source.WholeRead(c.call.Reads)
+	switch {
+	case !c.call.Applies, isRollback && earlier != "":
+		return earlier
+	case !c.runsFiles() || c.call.Source.Inputs != nil:
+		return ""
+	case seen.lastScanned != "":
+		return seen.lastScanned
+	case slices.Contains(seen.last.listed, earlier), c.index.RecordsContent(c.call.Reads, earlier):
+		return earlier
+	}
+	return ""
+}
+
+// runsFiles reports whether the Unit is a script, for which no analysis can say which files it needs.
+func (c *Checkout) runsFiles() bool { return c.sources.Drivers.Capabilities(c.call.Kind).RunsFiles }
 
 // refuseUnlistedReads implements driver.Checkout.RefuseUnlistedReads. A Unit with source.inputs says itself which files count, so it only
 // gets the warning.
 func (c *Checkout) refuseUnlistedReads() error {
 	seen := c.observed()
-	if len(seen.unlisted) == 0 || seen.scan || c.call.Source.Inputs != nil {
+	if len(seen.Outside) == 0 || seen.scanned != "" || c.call.Source.Inputs != nil {
 		return nil
 	}
 	c.refused = true
-	return report.Explain("the build read %s, which the Unit does not list, so an edit there would build nothing", report.Names(seen.unlisted)).
-		Advising(listAdvice, c.extraInputs(seen.unlisted, seen.read)).Err()
+	return report.Explain("the build read %s, which the Unit does not list, so an edit there would build nothing", report.Names(seen.Outside)).
+		Advising(listAdvice, c.extraInputs(seen.Outside, seen.Read)).Err()
 }
 
-// checkReads warns about the files that were read although a change to them would not redeploy the Unit.
+// checkReads warns about the files that were read although a change to them would not redeploy the Unit. It also warns once when a Unit
+// starts to follow everything.
 func (c *Checkout) checkReads(seen observation) {
-	if seen.scan {
+	whole := source.WholeRead(c.followed)
+	switch {
+	case whole != "" && source.WholeRead(c.call.Reads) == "":
+		c.call.Warn(report.Explain("this Unit read the whole repository, so from now on an edit of any file runs it again").
+			Advising("if it depends only on some files, list them in `source.inputs` and `source.extraInputs`"))
+	case whole == "" && seen.scanned != "":
 		c.call.Warn(report.Explain("this Unit read the whole repository, so its inputs cannot be checked").
 			Advising("list the files that it depends on in `source.extraInputs`"))
-		return
 	}
-	missed := slices.DeleteFunc(slices.Clone(seen.unlisted), func(file string) bool { return c.followed[file] != "" })
+	inWhole := pathsOf([]string{whole}).Covers
+	missed := slices.DeleteFunc(slices.Clone(seen.Outside), func(file string) bool { return c.followed[file] != "" || inWhole(file) })
 	if len(missed) == 0 || c.refused {
 		return
 	}
@@ -91,21 +97,14 @@ func (c *Checkout) checkReads(seen observation) {
 		verb = "are not inputs, so a change to them"
 	}
 	c.call.Warn(report.Explain("this Unit read %s, which %s does not redeploy the Unit", report.Names(missed), verb).
-		Advising(listAdvice, c.extraInputs(missed, seen.read)))
+		Advising(listAdvice, c.extraInputs(missed, seen.Read)))
 }
 
 const listAdvice = "set `extraInputs: %s` in `spec.source`"
 
 // extraInputs returns the value of source.extraInputs that adds some files.
-func (c *Checkout) extraInputs(files, read []string) string {
+func (c *Checkout) extraInputs(files []string, read map[string]bool) string {
 	return flowList(c.call.Source.ExtraInputs, c.summarize(files, read))
-}
-
-// scanned reports whether a tool seems to have read the whole repository, as a linter or a search does. No deployment needs the Project
-// file. So it counts as a scan if the tool read that file and every other file below the same directory.
-func scanned(missed, read []string, index *source.Index) bool {
-	at := slices.IndexFunc(missed, func(file string) bool { return slices.Contains(resource.ProjectFileNames(), path.Base(file)) })
-	return at >= 0 && index.AllRead(path.Dir(missed[at]), read)
 }
 
 // maxSuggested is the length from which a list of paths is shortened by naming their directories.
@@ -113,7 +112,7 @@ const maxSuggested = 8
 
 // summarize returns a short list of paths that covers the files. A directory that was read in full stands for its files,
 // which also covers those that are added later.
-func (c *Checkout) summarize(files, read []string) []string {
+func (c *Checkout) summarize(files []string, read map[string]bool) []string {
 	count := map[string]int{}
 	for _, file := range files {
 		for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
@@ -122,7 +121,7 @@ func (c *Checkout) summarize(files, read []string) []string {
 	}
 	covering := pathsOf(files)
 	for dir, n := range count {
-		if n > 1 && c.index.AllRead(dir, read) {
+		if n > 1 && c.index.AllRead(dir, func(file string) bool { return read[file] }) {
 			covering.Add(dir)
 		}
 	}
