@@ -46,7 +46,8 @@ type Checkout struct {
 	RefuseUnlistedReads func() error
 	// SortReads notes the files that were read so far, and reports whether a directory around the inputs was copied since its last call. A
 	// copy reads every file, and so hides the other reads between two calls. A driver whose tool copies calls it before and after that.
-	SortReads func() (hasCopied bool)
+	// named are paths and globs that the tool is known to have read in place meanwhile.
+	SortReads func(named ...string) (hasCopied bool)
 	// CheckScript returns an error if the script that has just succeeded has read files with other content than the user's working tree
 	// has. Drivers use it through Unit.RunScripts.
 	CheckScript func(ctx context.Context) error

@@ -73,6 +73,7 @@ func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragr
 	warned := slices.Clip(s.warned)
 	return unit.Run(ctx, terragrunt.Operation{Args: op.command,
 		Init: func(call relay.Call) error {
+			s.sortReads(rendered.NamedBeforeInit()...) // Terragrunt has just copied the source
 			s.relayedErr = s.initAt(ctx, call)
 			return s.relayedErr
 		},
@@ -96,8 +97,8 @@ func (s *session) render(ctx context.Context, unit *terragrunt.Unit) (terragrunt
 }
 
 // sortReads calls driver.Checkout.SortReads, if the checkout has it.
-func (s *session) sortReads() (hasCopied bool) {
-	return s.unit.Checkout.SortReads != nil && s.unit.Checkout.SortReads()
+func (s *session) sortReads(named ...string) (hasCopied bool) {
+	return s.unit.Checkout.SortReads != nil && s.unit.Checkout.SortReads(named...)
 }
 
 // workAt runs work where Terragrunt would run the terraform command, with the arguments that Terragrunt added to the call.
@@ -128,7 +129,6 @@ func (s *session) workAt(ctx context.Context, call relay.Call, command string, u
 
 // initAt initializes the session where Terragrunt would run init.
 func (s *session) initAt(ctx context.Context, call relay.Call) error {
-	s.sortReads() // Terragrunt has just copied the source
 	s.cli.enter(call)
 	if err := s.openState(ctx, call.Args...); err != nil {
 		return err
@@ -146,7 +146,10 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Un
 	applyLockTimeout := c.extra.lockTimeout
 	s.sortReads() // Terragrunt copies the source again if a hook has changed it
 	err = unit.Run(ctx, terragrunt.Operation{Args: []string{"plan"},
-		Init: func(call relay.Call) error { return s.initAt(ctx, call) },
+		Init: func(call relay.Call) error {
+			s.sortReads()
+			return s.initAt(ctx, call)
+		},
 		Work: func(call relay.Call) (err error) {
 			s.sortReads()
 			call.Env = driver.Overrides(call.Env).Apply(apply.Env)

@@ -51,6 +51,51 @@ func TestReadsOfOneCall(t *testing.T) {
 	}
 }
 
+func TestListingsAndPeriodsOfOneCall(t *testing.T) {
+	t.Parallel()
+	c, x := NewCheckouts(t.TempDir()), index(t, repository())
+	if !c.recordsReads() || !c.recordsListings() {
+		hosttest.Missing(t, "the temporary directory records no access times")
+	}
+	for range watchAfter + 2 { // first by scanning, then by watching
+		files := acquire(t, c, Request{Index: x})
+		for _, period := range []struct {
+			script string
+			want   []string
+		}{
+			{"test -f modules/x/x.tf", nil},
+			{"ls modules && cat top bad/x.tf", []string{"bad/x.tf", "top", "modules"}},
+			{"true", nil},
+			{"cat bad/*.tf && echo *", []string{"bad/x.tf", ".", "bad"}},
+		} {
+			command := exec.CommandContext(t.Context(), "sh", "-e", "-c", period.script)
+			command.Dir = files.Dir()
+			if out, err := command.CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+			got, _ := files.Reads()
+			got = append(got, files.Listed()...)
+			if diff := cmp.Diff(period.want, got); diff != "" {
+				t.Errorf("%s (-want +got):\n%s", period.script, diff)
+			}
+			files.MarkUnread(got)
+		}
+		onDisk(t, files.Dir()) // the next call must not see these reads and listings
+		files.Release()
+	}
+	use(t, c, x, holds(t, wholeTree))
+}
+
+func TestEveryDirectoryCountsAsListedWithoutItsAccessTime(t *testing.T) {
+	t.Parallel()
+	c := NewCheckouts(t.TempDir())
+	c.recordsListings = func() bool { return false }
+	got := acquire(t, c, Request{Index: index(t, repository())}).Listed()
+	if diff := cmp.Diff([]string{".", "bad", "modules", "modules/x", "u"}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
 func TestReadsWithoutAccessTimes(t *testing.T) {
 	t.Parallel()
 	c := NewCheckouts(t.TempDir())

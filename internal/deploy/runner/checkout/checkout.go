@@ -1,6 +1,6 @@
 // Package checkout gives a driver call a private copy of the Unit's source, and warns about files that the copy lacks or
 // that the Unit's inputs do not cover. Before the call, it compares the copy with the user's working tree. After the call,
-// it compares the files that the tool read with the inputs, and lists the others for the deployment record. It knows no Unit kind: a
+// it joins the reads and listings of its periods into an observation, from which the deployment record follows. It knows no Unit kind: a
 // driver's FileUsage only refines these checks.
 //
 // It also compares sources across revisions.
@@ -146,7 +146,7 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 // fail the call.
 func (c *Checkout) freshPaths() []string {
 	own := append(c.inputs.Sorted(), c.inputs.dir)
-	if c.inputs.dir != "." {
+	if c.inputs.dir != "." || c.sources.Root == "" {
 		return own
 	}
 	var filtered []string

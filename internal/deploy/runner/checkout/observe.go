@@ -23,24 +23,29 @@ type period struct {
 }
 
 // endPeriod implements driver.Checkout.SortReads. It ends the current period and starts the next.
-func (c *Checkout) endPeriod() (hasCopied bool) {
+func (c *Checkout) endPeriod(named ...string) (hasCopied bool) {
 	opened, available := c.files.Reads()
 	if !available {
 		return false
 	}
-	hasCopied = c.addPeriod(opened)
+	// A directory around the inputs is usually a place to work in, such as the root of the repository.
+	inPlace := c.index.Matching(slices.DeleteFunc(slices.Clone(named), c.inputs.Overlaps))
+	hasCopied = c.addPeriod(opened, inPlace)
 	c.files.MarkUnread(slices.Concat(opened, c.files.Listed())) // Listed now includes our own search for copies
 	return hasCopied
 }
 
-// addPeriod adds the period in which some files were opened, and reports whether it has copied a tree.
-func (c *Checkout) addPeriod(opened []string) (hasCopied bool) {
+// addPeriod adds the period in which some files were opened, and reports whether it has copied a tree. The files of inPlace
+// were not only copied.
+func (c *Checkout) addPeriod(opened []string, inPlace *source.Paths) (hasCopied bool) {
 	listed := c.files.Listed() // before the search for copies lists everything
 	read := setOf(opened)
 	made, trees := c.findCopies(read)
 	for name, duplicate := range made {
 		c.copies[name] = duplicate
-		delete(read, duplicate.original)
+		if !inPlace.Covers(duplicate.original) {
+			delete(read, duplicate.original)
+		}
 	}
 	for name, duplicate := range c.copies {
 		if !duplicate.counted && duplicate.wasRead(name) {
@@ -72,7 +77,7 @@ func (c *Checkout) observe() observation {
 	if !available {
 		return observation{}
 	}
-	c.addPeriod(opened)
+	c.addPeriod(opened, &source.Paths{})
 	seen := observation{available: true, Read: map[string]bool{}, Listed: map[string]bool{}}
 	outside := map[string]bool{}
 	for _, p := range c.periods {

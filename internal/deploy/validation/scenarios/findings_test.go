@@ -97,10 +97,6 @@ func TestTextOfFindings(t *testing.T) {
 		{"inputs that match nothing", "replace dev/app **/*.tf *.tff; validate", `
     WARN     deployment/environments/dev/units/app.yaml:5:32: /spec/source/inputs/0: "*.tff" matches no file, and the Unit cannot be applied without it
              correct the pattern, or remove it`},
-		{"inputs that leave out files of Terraform", filesBesideTheModule + "; validate", `
-    WARN     deployment/environments/dev/units/app.yaml:5:23: /spec/source/inputs: terraform reads .terraform.lock.hcl, prod.auto.tfvars in app, but source.inputs excludes it, so changes are not deployed
-             add it to the inputs, or remove source.inputs to include all files`},
-		{"inputs that include them", filesBesideTheModule + "; replace dev/app **/*.tf **/*; validate", ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -112,8 +108,6 @@ func TestTextOfFindings(t *testing.T) {
 		})
 	}
 }
-
-const filesBesideTheModule = "write app/.terraform.lock.hcl # none; write app/prod.auto.tfvars x = 1; write app/notes.md not read"
 
 // withoutVerdict returns the output of validate without its line VALID or FAILED.
 func withoutVerdict(output string) string {

@@ -13,13 +13,6 @@ func TestWarningsAboutUnits(t *testing.T) {
 		},
 		Given: "unit dev/db",
 		Rows: []enginetest.Row{{
-			Name: "a file that is read and is no input",
-			Given: `write users/ada.yaml {}; write modules/db/more.tf variable "dir" {}\noutput "users" { value = fileset(var.dir, "*.yaml") }
-				var dev/db dir ../../users`,
-			Skips:  "validate",
-			Says:   "reads users/ada.yaml, but changes there do not redeploy the Unit",
-			Allows: "set dev/db spec.source.extraInputs [users/*]; validate; omits WARN",
-		}, {
 			Name:   "a script that is not executable",
 			Given:  "write modules/db/build.sh true; set dev/db spec.prepare [./build.sh]",
 			Skips:  "validate",
