@@ -34,6 +34,9 @@ type Previous struct {
 	MovedFrom func(ctx context.Context) string
 	// Routes returns the moves that a rollback has to undo, or that rollbacks have undone. It may fetch.
 	Routes func(ctx context.Context) (moved.Routes, error)
+	// HasPrecedent reports whether any environment has deployed a Unit of this kind that matches, and still desires one. It may fetch.
+	// It is set only in the plan or the deployment of a release, and not of a rollback: no other call may refuse a probable mistake.
+	HasPrecedent func(ctx context.Context, matches func(qualifiedName string, spec *document.Node) bool) (bool, error)
 	// Recorded holds the intact Artifacts of a Receipt for this same document, which consumers have pinned.
 	Recorded map[string]*document.Node
 	// Earlier returns the Artifacts of an older document with the same build inputs, or nil. It may fetch: call it only before a build.

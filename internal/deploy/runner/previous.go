@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -19,6 +20,9 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	u.Mode.Reapply = t.Reapply
 	u.Mode.New = t.isNew
 	u.Previous.Routes = func(ctx context.Context) (moved.Routes, error) { return w.routes(ctx, t) }
+	if t.releases() {
+		u.Previous.HasPrecedent = t.hasPrecedent
+	}
 	attempt, _ := t.view.State.Attempt(t.Unit.Name) // the Unit's status reports an unreadable record
 	u.Previous.Dirty = attempt.Invalidates()
 	if t.receipt == nil {
@@ -51,6 +55,20 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 		u.Mode.Clean = t.inputs.clean
 	}
 	return err
+}
+
+// releases reports whether a task plans or deploys a document that no rollback has restored.
+func (t Task) releases() bool {
+	deploys := (t.action == report.Apply || t.action == report.Plan) && t.Unit.Metadata.Deletion == nil
+	return deploys && !t.preview().RolledBack
+}
+
+// hasPrecedent implements driver.Previous.HasPrecedent.
+func (t Task) hasPrecedent(ctx context.Context, matches func(qualifiedName string, spec *document.Node) bool) (bool, error) {
+	return t.view.HasPrecedent(ctx, func(p environment.Precedent) bool {
+		fits := func(u *resource.Unit) bool { return u != nil && u.Kind == t.Unit.Kind && matches(p.Name, u.Spec) }
+		return fits(p.Desired) && fits(p.Deployed())
+	})
 }
 
 // previousUnit returns the last deployed version of the Unit, or nil if it is unavailable or of another kind.

@@ -41,15 +41,7 @@ func (v *View) HasExternalConsumers(ctx context.Context, unit string) (bool, err
 // looks at their Receipts as well as their desired documents: a Unit remains a consumer until it is destroyed, or has deployed a
 // document without the reference.
 func (r *Repository) ExternalConsumers(ctx context.Context, s *Scope) (map[string][]string, error) {
-	others, err := r.otherEnvironments(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	var branches []string
-	for _, refs := range others {
-		branches = append(branches, refs.Desired, refs.Observed)
-	}
-	heads, err := r.Heads(ctx, branches...)
+	others, heads, err := r.fetchOthers(ctx, s)
 	if err != nil {
 		return nil, fmt.Errorf("look for consumers in other environments: %w", err)
 	}
@@ -74,6 +66,20 @@ func (r *Repository) ExternalConsumers(ctx context.Context, s *Scope) (map[strin
 		consumers[producer] = slices.Compact(names)
 	}
 	return consumers, nil
+}
+
+// fetchOthers returns the branches of the Project's other environments, and their desired and observed heads.
+func (r *Repository) fetchOthers(ctx context.Context, s *Scope) (map[string]resource.Refs, map[string]*gitstate.Snapshot, error) {
+	others, err := r.otherEnvironments(ctx, s)
+	if err != nil {
+		return nil, nil, err
+	}
+	var branches []string
+	for _, refs := range others {
+		branches = append(branches, refs.Desired, refs.Observed)
+	}
+	heads, err := r.Heads(ctx, branches...)
+	return others, heads, err
 }
 
 // otherEnvironments returns the branches of the Project's other environments. An environment whose document is invalid, removed or
