@@ -17,12 +17,7 @@ func (a *Analysis) analyzeSecrets(kind string, s Subject) {
 	if a.Invalid == nil {
 		a.Invalid = CheckCiphertext(kind, s.Spec)
 	}
-	for _, pointer := range s.Spec.Find(looksLikeSource) {
-		if !slices.ContainsFunc(uses, func(use resource.SecretUse) bool { return use.At == pointer }) {
-			a.Warnings = append(a.Warnings, Invalid(pointer, "a secret source is not read here, so this mapping is passed as it is",
-				"move it to secretEnv, for a Terraform variable as TF_VAR_NAME"))
-		}
-	}
+	a.Warnings = append(a.Warnings, MisplacedSecrets(kind, s.Spec)...)
 	if s.Tree == nil {
 		return
 	}
@@ -81,6 +76,17 @@ func CheckCiphertext(kind string, spec *document.Node) error {
 		return nil
 	}
 	return Invalid(found[0], "is SOPS ciphertext, which would be deployed as the value", "keep it in its encrypted file, and read it with fromSops")
+}
+
+// MisplacedSecrets returns an error for each secret source in a field that takes none, where it is an ordinary mapping.
+func MisplacedSecrets(kind string, spec *document.Node) (misplaced []*Error) {
+	for _, pointer := range spec.Find(looksLikeSource) {
+		if !slices.ContainsFunc(resource.SecretsOf(kind, spec), func(use resource.SecretUse) bool { return use.At == pointer }) {
+			misplaced = append(misplaced, Invalid(pointer, "a secret source is not read here, so this mapping is passed as it is",
+				"move it to secretEnv, for a Terraform variable as TF_VAR_NAME"))
+		}
+	}
+	return misplaced
 }
 
 func looksLikeSource(n *document.Node) bool {

@@ -13,32 +13,54 @@ import (
 // interpolation matches ${UNIT.outputs.NAME} and ${UNIT.NAME}, unless a second dollar sign escapes them.
 var interpolation = regexp.MustCompile(`(?:^|[^$])(\$\{\s*([a-z0-9/-]+)\.(outputs?\.)?([\w-]+)[^{}]*\})`)
 
-// checkInterpolations warns about the strings of a Unit that read the output of another Unit in the syntax of Terraform. Nothing expands
-// them. name is the Unit's qualified name, and units are those of its environment.
+// An outputInterpolation is a part of a string that reads the output of a Unit in the syntax of Terraform. Nothing expands it.
+type outputInterpolation struct {
+	StandIn
+	unit, output string
+	// saysOutput is false for the short form, which other programs have too, as Spring has ${db.timeout}.
+	saysOutput bool
+}
+
+// interpolationsIn returns the interpolations in the strings of a spec, whichever Unit they name.
+func interpolationsIn(spec *document.Node) (found []outputInterpolation) {
+	for pointer, value := range placeholderStrings(spec) {
+		for _, match := range interpolation.FindAllStringSubmatch(value.Str(), -1) {
+			text, unit, output := match[1], match[2], match[4]
+			found = append(found, outputInterpolation{unit: unit, output: output, saysOutput: match[3] != "",
+				StandIn: StandIn{Pointer: pointer, Value: value, Expression: text,
+					Message: text + " is deployed as text, because gitopsctr does not interpolate outputs",
+					Fix:     interpolationFix(value.Str(), text, unit, output)}})
+		}
+	}
+	return found
+}
+
+// producerOf returns the qualified name of the Unit that the interpolation names in the Unit consumer, or "" if no other Unit has that name.
+func (i outputInterpolation) producerOf(consumer string, isUnit func(name string) bool) string {
+	producer := i.unit
+	if owner := resource.StackOf(consumer); owner != "" && isUnit(owner+"/"+i.unit) {
+		producer = owner + "/" + i.unit
+	}
+	if producer == consumer || !isUnit(producer) {
+		return ""
+	}
+	return producer
+}
+
+// checkInterpolations warns about the interpolations of a Unit. name is its qualified name, and units are those of its environment.
 func (v *validation) checkInterpolations(name string, units map[string]*resource.AuthoredUnit) {
 	u := units[name]
-	for _, pointer := range u.Spec.Find(func(n *document.Node) bool { return interpolation.MatchString(n.Str()) }) {
-		value, _ := u.Spec.At(pointer) // Find has returned the pointer
-		for _, match := range interpolation.FindAllStringSubmatch(value.Str(), -1) {
-			text, unit, saysOutput, output := match[1], match[2], match[3] != "", match[4]
-			producer := units[unit]
-			if sibling := units[resource.StackOf(name)+"/"+unit]; sibling != nil {
-				producer = sibling
-			}
-			if producer == nil || producer == u {
-				continue
-			}
-			// Other programs have such placeholders too, as Spring has ${db.timeout}.
-			if !saysOutput && resource.CheckResultPointer(producer.Kind, producer.Spec, "/outputs/"+output) != nil {
-				continue
-			}
-			warning := &document.Error{File: u.File, Line: value.Line, Column: value.Column, Pointer: "/spec" + pointer,
-				Message: text + " is deployed as text, because gitopsctr does not interpolate outputs",
-				Fix:     interpolationFix(value.Str(), text, unit, output)}
-			for _, p := range report.Problems(u.LocateErrors(warning)) {
-				p.Severity = report.Warning
-				v.problems.add(p)
-			}
+	for _, found := range interpolationsIn(u.Spec) {
+		producer := units[found.producerOf(name, func(other string) bool { return units[other] != nil })]
+		if producer == nil {
+			continue
+		}
+		if !found.saysOutput && resource.CheckResultPointer(producer.Kind, producer.Spec, "/outputs/"+found.output) != nil {
+			continue
+		}
+		for _, p := range report.Problems(u.LocateErrors(u.ErrorAt(found.Pointer, found.Message, found.Fix))) {
+			p.Severity = report.Warning
+			v.problems.add(p)
 		}
 	}
 }

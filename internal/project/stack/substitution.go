@@ -96,7 +96,7 @@ func (s *substitution) parse(at string, n *document.Node) []segment {
 	segments, err := parseInterpolation(n.Text)
 	if err != nil {
 		fix := "write ${{ stack }}, ${{ environment }} or ${{ parameters.NAME }}, or $${{ for a literal ${{"
-		if properties := workflowPropertiesIn(n.Text); len(properties) > 0 {
+		if properties := WorkflowProperties(n.Text); len(properties) > 0 {
 			fix = workflowRemedy(properties[0]) + "; write $${{ for a literal ${{"
 		}
 		s.fail(at, n, err.Error(), fix)

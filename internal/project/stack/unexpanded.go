@@ -60,14 +60,17 @@ type unexpandedVariable struct {
 func warnAbout(file string, found []unexpandedVariable, reason, fix string) []*document.Error {
 	var out []*document.Error
 	for _, m := range found {
-		out = append(out, m.warning(file, reason, fix))
+		out = append(out, m.warning(file, deployedAsText(m.variable, reason), fix))
 	}
 	return out
 }
 
-func (v unexpandedVariable) warning(file, reason, fix string) *document.Error {
-	return &document.Error{File: file, Line: v.line, Column: v.column, Pointer: v.pointer,
-		Message: fmt.Sprintf("${{ %s }} is deployed as text, because %s", v.variable, reason), Fix: fix}
+func (v unexpandedVariable) warning(file, message, fix string) *document.Error {
+	return &document.Error{File: file, Line: v.line, Column: v.column, Pointer: v.pointer, Message: message, Fix: fix}
+}
+
+func deployedAsText(variable, reason string) string {
+	return fmt.Sprintf("${{ %s }} is deployed as text, because %s", variable, reason)
 }
 
 // unexpandedIn returns the variables that a template could expand in n, the value at a JSON Pointer.

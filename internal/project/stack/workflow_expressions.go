@@ -14,8 +14,8 @@ var (
 	workflowFile = regexp.MustCompile(`(?m)^\s*(jobs|steps):`)
 )
 
-// workflowPropertiesIn returns the properties, such as github.sha, that a text expects GitHub to fill in.
-func workflowPropertiesIn(text string) (properties []string) {
+// WorkflowProperties returns the properties, such as github.sha, that a text expects GitHub to fill in.
+func WorkflowProperties(text string) (properties []string) {
 	if !strings.Contains(text, opening) || workflowFile.MatchString(text) {
 		return nil
 	}
@@ -23,6 +23,11 @@ func workflowPropertiesIn(text string) (properties []string) {
 		properties = append(properties, match[1])
 	}
 	return properties
+}
+
+// WorkflowProblem returns the message and the remedy for an expression that reads a property.
+func WorkflowProblem(property string) (message, fix string) {
+	return deployedAsText(property, "GitHub expands expressions only in a workflow file"), workflowRemedy(property)
 }
 
 // workflowRemedy says how a document gets the value that a workflow would read from a property.
@@ -43,8 +48,9 @@ func WorkflowExpressions(file string, n *document.Node) (warnings []*document.Er
 	if document.As[bool](spec.Get("interpolate")) {
 		return nil
 	}
-	for _, found := range findVariables("/spec", spec, workflowPropertiesIn) {
-		warnings = append(warnings, found.warning(file, "GitHub expands expressions only in a workflow file", workflowRemedy(found.variable)))
+	for _, found := range findVariables("/spec", spec, WorkflowProperties) {
+		message, fix := WorkflowProblem(found.variable)
+		warnings = append(warnings, found.warning(file, message, fix))
 	}
 	return warnings
 }
