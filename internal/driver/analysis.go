@@ -78,6 +78,8 @@ type Analysis struct {
 	StateLocation func(files map[string][]byte) string
 	// Protection returns a file whose text may keep resources from being destroyed, even if the tool cannot parse it, or "". It needs a Tree.
 	Protection func() string
+	// ReadDependencies lists the directories whose outputs the tool reads by itself, as Terragrunt does for a dependency block. It needs a Tree.
+	ReadDependencies []string
 	// Code is the zero value unless the Unit's directory only configures a module that it names, as in Terragrunt. It needs a Tree.
 	Code Code
 }

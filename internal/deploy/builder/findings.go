@@ -21,7 +21,8 @@ func (e Expansion) review(ctx context.Context, view *environment.View, c *desire
 		return errors.Join(buildErr, err)
 	}
 	if buildErr == nil {
-		buildErr = errors.Join(e.checkPlacement(ctx, view, c), e.checkQuoting(ctx, view.State), e.checkStandIns(ctx, view))
+		buildErr = errors.Join(e.checkPlacement(ctx, view, c), e.checkQuoting(ctx, view.State), e.checkStandIns(ctx, view),
+			e.checkDependencies(ctx, view, c))
 	}
 	deployment := e.deployment()
 	deployment.IsAdded = func(file string) bool {

@@ -67,8 +67,10 @@ type Gap struct {
 
 // A DependencyGap is a Terragrunt dependency that the document of a Unit does not follow.
 type DependencyGap struct {
-	// Unit is the consumer's qualified name. Dir is its directory, and Dependency that of the producer.
-	Unit, Dir, Dependency string
+	// Unit is the consumer's qualified name, and Dependency the directory of the producer.
+	Unit, Dependency string
+	// Producers are the qualified names of the Units of any environment that deploy that directory.
+	Producers []string
 	// Unlinked is set if the dependency is certain and has a Unit, which the document does not name at all.
 	Unlinked bool
 	Problem  *document.Error

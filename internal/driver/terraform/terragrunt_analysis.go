@@ -71,6 +71,7 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	out.Protection = func() string {
 		return config.Protection(a.subject.Tree, slices.Concat([]string{dir, unit.Template}, unit.Modules, expand(a.subject.Tree, unit.Files))...)
 	}
+	out.ReadDependencies = slices.DeleteFunc(slices.Clone(unit.Dependencies), func(dir string) bool { return slices.Contains(unit.OrderOnly, dir) })
 	out.Code = driver.Code{Name: unit.ModuleName(), Modules: unit.Modules, Configuration: append([]string{unit.Config}, unit.Includes...)}
 	out.Files = func() driver.FileUsage {
 		template := *a

@@ -13,17 +13,15 @@ import (
 )
 
 // mistakes returns, by Unit, the errors in the documents that would make the Unit wait forever: a cycle of references, or a
-// reference to a Unit that does not exist. It adds the introducedGaps. They fail the plan of that Unit.
+// reference to a Unit that does not exist. They fail the plan of that Unit.
 func (p PullRequest) mistakes(ctx context.Context, b forecast.Build) (builder.UnitErrors, error) {
 	mistakes := b.Cycles()
 	if p.Forecast.IsProposal() || b.Applier.Documents().FromDesiredState {
 		return mistakes, nil
 	}
 	undefined, err := undefinedProducers(ctx, b)
-	gaps, gapsErr := introducedGaps(ctx, b)
-	maps.Copy(mistakes, gaps)
 	maps.Copy(mistakes, undefined)
-	return mistakes, errors.Join(err, gapsErr)
+	return mistakes, err
 }
 
 // undefinedProducers returns an error for each Unit that a pull request edits and that reads from a Unit which does not
@@ -49,7 +47,7 @@ type MistakeError struct{ error }
 func (e MistakeError) Unwrap() error { return e.error }
 
 // NextPromotion returns an error if a Draft cannot be planned. That is a MistakeError if the documents of an unmerged pull request are
-// misplaced, form a cycle, read an undefined producer or lack a new Terragrunt dependency.
+// misplaced, form a cycle or read an undefined producer.
 func NextPromotion(ctx context.Context, d *forecast.Draft) error {
 	b, edited, buildErr := d.Build, d.Commit.Own(), d.Err
 	if buildErr != nil && !errors.As(buildErr, new(*builder.MisplacedError)) {
@@ -57,11 +55,7 @@ func NextPromotion(ctx context.Context, d *forecast.Draft) error {
 	}
 	mistakes := buildErr
 	if buildErr == nil {
-		gaps, err := introducedGaps(ctx, b)
-		if err != nil {
-			return err
-		}
-		mistakes = errors.Join(endlessWaits(b, edited), errorsOf(edited, gaps))
+		mistakes = endlessWaits(b, edited)
 	}
 	if mistakes == nil {
 		return nil
@@ -76,11 +70,6 @@ func NextPromotion(ctx context.Context, d *forecast.Draft) error {
 func endlessWaits(b forecast.Build, edited map[string]bool) error {
 	mistakes := b.Cycles()
 	maps.Copy(mistakes, b.Applier.Expansion().UndefinedProducers(b.View, b.Candidate, b.Units.Covered()))
-	return errorsOf(edited, mistakes)
-}
-
-// errorsOf joins the mistakes of the edited Units.
-func errorsOf(edited map[string]bool, mistakes builder.UnitErrors) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(mistakes)) {
 		if edited[name] {

@@ -36,7 +36,11 @@ func (c coverage) dependencyGaps(u validation.CoveredUnit, configuration *terrag
 		if ordered {
 			message = fmt.Sprintf("dependsOn does not run the Unit again when the outputs of its Terragrunt dependency %s change", dependency)
 		}
-		gaps = append(gaps, validation.DependencyGap{Unit: u.Name, Dir: configuration.Dir, Dependency: dependency,
+		var producers []string
+		for _, candidate := range candidates {
+			producers = append(producers, candidate.Name)
+		}
+		gaps = append(gaps, validation.DependencyGap{Unit: u.Name, Dependency: dependency, Producers: producers,
 			Unlinked: !ordered && len(candidates) > 0 && !configuration.Assumed,
 			Problem:  u.Warning(message, dependencyRemedy(u, dependency, candidates))})
 	}
