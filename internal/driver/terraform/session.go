@@ -87,7 +87,9 @@ func (s *session) begin(ctx context.Context) error {
 	}
 	s.warned.add(s.pin.Warning(c.tool.Product))
 	s.warned.add(c.overriddenVariables()...)
-	s.warned.add(c.idleInputs()...)
+	if err := c.checkInputs(ctx); err != nil {
+		return err
+	}
 	s.openSchemaCache(ctx)
 	s.planner = &planner{cli: c, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned, planFile: filepath.Join(s.unit.TempDir, planName),
 		onRemoteRun: s.reportRemoteRun}

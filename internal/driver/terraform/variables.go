@@ -3,12 +3,15 @@ package terraform
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -50,20 +53,43 @@ func (c *cli) overriddenVariables() (warnings []string) {
 	return warnings
 }
 
-// idleInputs warns about each key of the Unit's inputs that names a variable without a value. Unlike in Terragrunt or in a Command Unit,
-// such a key sets nothing, so the variable silently keeps its default.
-func (c *cli) idleInputs() (warnings []string) {
-	if c.spec.Terraform.Terragrunt != nil {
+// checkInputs refuses a new key of the Unit's inputs that names a variable without a value. Unlike in Terragrunt or in a Command Unit,
+// such a key sets nothing, so the variable would keep its default.
+func (c *cli) checkInputs(ctx context.Context) error {
+	hasPrecedent := c.unit.Previous.HasPrecedent
+	if c.spec.Terraform.Terragrunt != nil || hasPrecedent == nil {
 		return nil
 	}
-	for _, f := range c.unit.Spec.Get("inputs").Fields() {
-		if _, declared := c.module.Variable(f.Key); declared && !c.setsVariable(f.Key) {
-			warnings = append(warnings, fmt.Sprintf("The Unit's inputs.%s sets no variable, and nothing else sets the variable %[1]s. "+
-				"To pass the value to the module, move it to terraform.variables.", f.Key))
+	for _, input := range c.unit.Spec.Get("inputs").Fields() {
+		if _, declared := c.module.Variable(input.Key); !declared || c.setsVariable(input.Key) || c.mayOrderUnits(input) {
+			continue
+		}
+		isOld, err := hasPrecedent(ctx, func(name string, spec *document.Node) bool {
+			isRelated := resource.LocalName(name) == resource.LocalName(c.unit.QualifiedName) || spec.Path("source", "path").Str() == c.spec.Source.Path
+			return isRelated && spec.Get("inputs").Has(input.Key)
+		})
+		if err != nil {
+			return err
+		}
+		if !isOld {
+			return finalError{driver.Invalid(inputPointer(input), "sets no variable, so the variable "+input.Key+" would not get this value",
+				"move it to terraform.variables; if it should only run the Unit again, give it a name that no variable has")}
 		}
 	}
-	return warnings
+	return nil
 }
+
+// mayOrderUnits reports whether an input may be the /applied/path of a producer: its value is a directory of the repository, or is not known yet.
+func (c *cli) mayOrderUnits(input document.Field) bool {
+	isInInput := func(pointer string) bool { return strings.HasPrefix(pointer+"/", inputPointer(input)+"/") }
+	if slices.ContainsFunc(slices.Concat(c.unit.Guessed, c.unit.Unknown), isInInput) {
+		return true
+	}
+	info, err := fs.Stat(os.DirFS(c.unit.Checkout.Dir), path.Clean(input.Value.Str()))
+	return input.Value.Str() != "" && err == nil && info.IsDir()
+}
+
+func inputPointer(input document.Field) string { return "/inputs/" + document.PointerToken(input.Key) }
 
 // setsVariable reports whether the Unit, the job or a var file gives a variable a value.
 func (c *cli) setsVariable(name string) bool {
