@@ -125,6 +125,8 @@ type Problem struct {
 	Explanation *Explanation `json:"-"`
 	// OfImageBuild keeps a warning off the pages of runs that build no image.
 	OfImageBuild bool `json:"-"`
+	// OutdatedTemplate names the template of a warning, if it follows a branch or a moving tag of a repository that cannot be read.
+	OutdatedTemplate string `json:"-"`
 }
 
 // Note is one status line of the log.

@@ -132,6 +132,7 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 	req.Trust = p.trust(op)
 	req.Queued = p.event.queuedRun(op)
 	req.EventCommit = p.eventCommit(req.Call)
+	req.FailOn.OutdatedTemplate = p.event.Name == "schedule"
 	switch c := req.Call.(type) {
 	case *planCall:
 		c.UnderReview = p.review(op, &c.ApplyRequest)

@@ -117,6 +117,7 @@ func (r taskRunner) parse(presets ...workflow.Preset) (all Job, _ error) {
 // Units are waiting.
 func (r Request) under(task workflow.Task) Request {
 	r.FailOn.Stale = true
+	r.FailOn.OutdatedTemplate = false // only the last job fails for it, or no later stage would start
 	r.FailOn.Idle = !task.Form.FollowsStages() && r.Operation != params.Status
 	r.FailOn.ExceptLeftOut, r.FailOn.ExceptHeld = true, task.MayBeHeld
 	r.FixedProducers = task.Limits.Producers

@@ -13,6 +13,8 @@ type FailOn struct {
 	Unpublished, Stuck, Stale, Waiting, Drift, Destroy, Unplanned bool
 	// Idle fails a manual run that deployed and proposed nothing because Units are waiting.
 	Idle bool
+	// OutdatedTemplate fails a scheduled run in which a template could not follow its repository.
+	OutdatedTemplate bool
 	// ExceptLeftOut exempts from Unpublished a run that deployed around held services, and ExceptHeld also one that found only those.
 	ExceptLeftOut, ExceptHeld bool
 }
@@ -78,6 +80,9 @@ func (f FailOn) problems(done operation.Outcome, subject string, option report.T
 	}
 	if f.Drift && run.Result == report.RunDrifted {
 		add(because("Units have drifted: %s", report.AllNames(report.Named(run, report.Drifted))).OmittedFromPages().OmittedFromAnnotations())
+	}
+	if f.OutdatedTemplate {
+		out = append(out, report.OutdatedTemplates(run.Problems)...)
 	}
 	if f.Stale && run.Result == report.RunStale {
 		add(because("a newer commit was already deployed"))

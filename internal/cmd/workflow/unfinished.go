@@ -10,17 +10,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// A trackingRouter is the router of a run through all stages. It collects the promotions that a push or the schedule leaves alone.
+// A trackingRouter is the router of a run through all stages. It collects the promotions that a push or the schedule leaves alone, and the
+// problems of the predicted converges.
 type trackingRouter struct {
 	stage.Router
 	unfinished []stage.UnfinishedPromotion
+	problems   []report.Problem
 }
 
 // followStages runs a job of a run through all stages, and then reports the unfinished promotions. The last job of a scheduled run fails
-// for them, so that nobody forgets one. An earlier job must pass, or no later stage would start.
+// for them and for outdated templates, so that nobody forgets one. An earlier job must pass, or no later stage would start.
 func (p part) followStages(ctx context.Context, do func(context.Context, *trackingRouter) (Decision, error)) Decision {
 	router := &trackingRouter{Router: p.router()}
 	router.Unattended, router.Found = p.form.IsZero(), router.keep
+	router.Warned = func(problems []report.Problem) { router.problems = append(router.problems, problems...) }
 	d := p.conclude(do(ctx, router))
 	isLastScheduledJob := p.job.Trigger.Scheduled && d.Next.Stage == 0
 	for _, promotion := range router.unfinished {
@@ -31,7 +34,20 @@ func (p part) followStages(ctx context.Context, do func(context.Context, *tracki
 		}
 		d = d.then(p.raise(problem), showing(markdown.UnfinishedPromotion(promotion.Environment, problem, p.page(promotion.Environment))))
 	}
+	if !isLastScheduledJob || p.job.peerMayStartNextStage() {
+		return d
+	}
+	for _, problem := range report.OutdatedTemplates(slices.Concat(d.Problems, router.problems)) {
+		d = d.then(Decision{Exit: params.ExitFailed, Result: report.RunFailed, KeepsLists: d.hasRun()}, p.raise(problem),
+			showing(markdown.OutdatedTemplate(problem, p.job.Page)))
+	}
 	return d
+}
+
+// peerMayStartNextStage reports whether a later stage follows, and the job's own stage has other environments.
+func (j Job) peerMayStartNextStage() bool {
+	index := j.stageIndex()
+	return index >= 0 && index < len(j.Stages)-1 && len(j.Stages[index]) > 1
 }
 
 // keep notes a promotion once. A job checks an environment several times.

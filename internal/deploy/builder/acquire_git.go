@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -16,6 +17,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
+
+// fixedRevision matches a revision that is not expected to move: a commit, or the tag of a release.
+var fixedRevision = regexp.MustCompile(`^[0-9a-fA-F]{40,}$|\d+\.\d+\.\d+`)
 
 // A gitTemplate is a template that is being read from a Git repository.
 type gitTemplate struct {
@@ -54,7 +58,11 @@ func (g *gitTemplate) read(ctx context.Context, untrusted *driver.UntrustedSourc
 		warning := report.Explain("the template `%s` stays at commit `%s`, because its repository cannot be read", t.Name, report.Abbreviate(g.currentCommit)).
 			Quoting(unreachable.Error()).Problem(report.Warning)
 		warning.Position = report.Position{File: t.File, Line: int(g.from.Line), Pointer: "/spec/source/fromGit"}
+		if !fixedRevision.MatchString(g.from.Get("revision").Str()) {
+			warning.OutdatedTemplate = t.Name
+		}
 		g.reader.Emit(warning)
+		t.Unread = &warning
 		reuseTemplate(t, g.current)
 		return nil
 	}
@@ -62,6 +70,16 @@ func (g *gitTemplate) read(ctx context.Context, untrusted *driver.UntrustedSourc
 		return g.unreadable(err)
 	}
 	return g.take(commit)
+}
+
+// UnreadTemplates returns the warnings about the templates whose repositories cannot be read.
+func (docs *Documents) UnreadTemplates() (warnings []report.Problem) {
+	for _, t := range docs.Templates {
+		if t.Unread != nil {
+			warnings = append(warnings, *t.Unread)
+		}
+	}
+	return warnings
 }
 
 // errorAt returns an error at a field of the source.

@@ -205,7 +205,7 @@ func (p *publication) reportUnpublished(view *environment.View) {
 
 // Findings returns the notices and warnings about the documents, for the run's report.
 func (a *Applier) Findings() []report.Problem {
-	return slices.Concat(a.log.added, a.log.returning, a.built.TemplateNotices, a.guards.Warnings())
+	return slices.Concat(a.log.added, a.log.returning, a.built.TemplateNotices, a.Documents().UnreadTemplates(), a.guards.Warnings())
 }
 
 // DryRunEvent describes what publishing a candidate would change.

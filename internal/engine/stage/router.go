@@ -29,6 +29,8 @@ type Router struct {
 	// Unattended is set for a push or the schedule. Found then receives the unfinished promotions that Limits finds.
 	Unattended bool
 	Found      func(UnfinishedPromotion)
+	// Warned, if set, receives the problems of each converge that Preview predicts.
+	Warned func([]report.Problem)
 	// expected are the holds of Job.Expected.
 	expected holds.List
 }
@@ -137,6 +139,9 @@ func (r Router) Preview(ctx context.Context, name string, l Limits) Work {
 		predicted, err := s.Predict(ctx, request)
 		if err != nil {
 			return err
+		}
+		if r.Warned != nil {
+			r.Warned(predicted.Run.Problems)
 		}
 		if len(l.Unfinished) > 0 { // the documents of their waiting Units are no reason for a job
 			predicted.Run.WouldPublish = false

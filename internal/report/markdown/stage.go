@@ -125,6 +125,11 @@ func UnfinishedPromotion(environment string, cause report.Problem, o Options) To
 	return o.problemTopic(markOf(cause), "A promotion to "+codeSpan(environment)+" is unfinished", cause)
 }
 
+// OutdatedTemplate is the topic of a template that could not follow its repository.
+func OutdatedTemplate(cause report.Problem, o Options) Topic {
+	return o.problemTopic(markOf(cause), "A template may be outdated", cause)
+}
+
 const stagesStopped = "Later stages are stopped"
 
 // StagesStopped says why a job starts no later stage.

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -19,6 +20,8 @@ type TemplateInput struct {
 	DocumentDigest string
 	// Acquired is the origin of the content, or nil if it is inline.
 	Acquired *Acquisition
+	// Unread is the warning that the template keeps its content because its repository cannot be read, or nil.
+	Unread *report.Problem
 	// Canonical is set if the template was given in desired form.
 	Canonical bool
 	// Implied is set if the request does not name the template, but has a Stack that uses it. Such a template joins no partition.
