@@ -49,7 +49,10 @@ type Command struct {
 	ReadOnly bool
 	// Script marks a user's command that is safe to repeat. Once interrupted it has failed, whatever its exit code: a migration
 	// may skip its remaining steps and exit with 0. The grace period covers all its processes, because a shell may end first.
+	// After a success, its background processes get backgroundTime to end.
 	Script bool
+	// Warn receives the warning that background processes of a Script were killed. If it is nil, Log does.
+	Warn func(warning string)
 	// Terraform marks a tool that may print a Terraform plan, which its error must not quote. See excerpt.Builder.
 	Terraform bool
 	// Install is the remedy if the program is missing.
@@ -58,7 +61,7 @@ type Command struct {
 	Started func(pid int)
 }
 
-// Run waits for the command and its process group. When ctx ends, the group gets one SIGINT (a second would make Terraform abandon its
+// Run waits for the command, and kills the rest of its process group. When ctx ends, the group gets one SIGINT (a second would make Terraform abandon its
 // state), and SIGKILL after Grace. A tool that exits with 0 despite SIGINT has succeeded, unless it is a Script.
 //
 // The error is an *Error with an excerpt of the log. It wraps the cause of ctx if that ended first. See also ExitCode.
@@ -89,8 +92,14 @@ func (c Command) Run(ctx context.Context) error {
 		c.Started(cmd.Process.Pid)
 	}
 	killed, waitErr := c.supervise(ctx, cmd)
+	var background []string
+	if waitErr == nil && c.Script {
+		background = awaitBackground(cmd.Process.Pid)
+	}
+	platform.KillGroup(cmd.Process.Pid)
 	streams.finish()
 	log.flush()
+	c.warnOfKilled(background)
 	if waitErr == nil {
 		return nil
 	}
@@ -106,7 +115,7 @@ func (c Command) environment() []string {
 	return append([]string{}, env...)
 }
 
-// supervise waits for the started tool and interrupts it when ctx ends. It then kills the rest of the process group.
+// supervise waits for the started tool and interrupts it when ctx ends.
 func (c Command) supervise(ctx context.Context, cmd *exec.Cmd) (killed bool, err error) {
 	group := cmd.Process.Pid
 	ended := make(chan error, 1)
@@ -119,7 +128,6 @@ func (c Command) supervise(ctx context.Context, cmd *exec.Cmd) (killed bool, err
 			err = errUnfinished
 		}
 	}
-	platform.KillGroup(group)
 	return killed, err
 }
 

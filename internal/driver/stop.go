@@ -13,6 +13,9 @@ const abortGrace = time.Second
 // killTime is how long processes may take to end after SIGKILL. One of another user, as under sudo, never gets the signal.
 const killTime = 500 * time.Millisecond
 
+// groupPollInterval is the time between two searches for the processes of a group.
+const groupPollInterval = 50 * time.Millisecond
+
 type abortKey struct{}
 
 // WithAbort returns a context in which closing abort ends the grace period of interrupted Commands early.
@@ -53,13 +56,12 @@ func (c Command) stop(ctx context.Context, group int, ended <-chan error) (force
 
 // afterGroup passes on the result of a group's leader once the other processes have ended too, or giveUp is closed.
 func afterGroup(group int, leader <-chan error, giveUp <-chan struct{}) <-chan error {
-	const pollInterval = 50 * time.Millisecond
 	ended := make(chan error, 1)
 	go func() {
 		err := <-leader
 		for waiting := true; waiting && platform.GroupRuns(group); {
 			select {
-			case <-time.After(pollInterval):
+			case <-time.After(groupPollInterval):
 			case <-giveUp:
 				waiting = false
 			}

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -102,22 +101,29 @@ func InterruptGroup(leader int) { _ = syscall.Kill(-leader, syscall.SIGINT) }
 // KillGroup sends SIGKILL to a process group.
 func KillGroup(leader int) { _ = syscall.Kill(-leader, syscall.SIGKILL) }
 
-// GroupRuns reports whether a process group has a process that has not ended. On Linux it ignores zombies, which process 1 of a
-// container may never collect.
-func GroupRuns(leader int) bool {
+// GroupRuns reports whether a process group has a process that has not ended.
+func GroupRuns(leader int) bool { return len(GroupPrograms(leader)) > 0 }
+
+// GroupPrograms returns the program of each process in a group that has not ended. On Linux it ignores zombies, which process 1 of a
+// container may never collect. Without /proc, it returns one placeholder for all processes.
+func GroupPrograms(leader int) (programs []string) {
 	if errors.Is(syscall.Kill(-leader, 0), syscall.ESRCH) {
-		return false
+		return nil
 	}
 	files, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is valid
 	if len(files) == 0 {
-		return true // without /proc, zombies cannot be recognized
+		return []string{"unknown programs"}
 	}
-	return slices.ContainsFunc(files, func(file string) bool {
+	for _, file := range files {
 		stat, _ := os.ReadFile(file) // the process may be gone
 		// The state, the parent and the group follow the program's name in parentheses.
-		fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-		return len(fields) > 2 && fields[0] != "Z" && fields[2] == strconv.Itoa(leader)
-	})
+		nameEnd := bytes.LastIndexByte(stat, ')')
+		fields := strings.Fields(string(stat[nameEnd+1:]))
+		if len(fields) > 2 && fields[0] != "Z" && fields[2] == strconv.Itoa(leader) {
+			programs = append(programs, string(stat[bytes.IndexByte(stat, '(')+1:nameEnd]))
+		}
+	}
+	return programs
 }
 
 // Duplicate duplicates a descriptor and sets close-on-exec.

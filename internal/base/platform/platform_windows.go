@@ -116,6 +116,9 @@ func KillGroup(leader int) {
 // GroupRuns returns false: the processes of a group cannot be listed.
 func GroupRuns(int) bool { return false }
 
+// GroupPrograms returns nil, for the same reason.
+func GroupPrograms(int) []string { return nil }
+
 // Duplicate is not supported; see Inherits.
 func Duplicate(uintptr) (uintptr, error) { return 0, errors.ErrUnsupported }
 
