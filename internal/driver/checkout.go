@@ -39,6 +39,8 @@ type Checkout struct {
 	HasCopiedFiles func() bool
 	// Reads returns the committed files that have been read so far. observed is false if the file system cannot tell.
 	Reads func() (files []string, observed bool)
+	// LackedBuildResults returns the directories below dir that Git ignores, and that the user's working tree has but Dir lacks.
+	LackedBuildResults func(ctx context.Context, dir string) []string
 	// Incidental adds to FileUsage.Incidental the paths that only the run reveals.
 	Incidental func(paths []string)
 	// RefuseUnlistedReads returns an error if the call has read files that are not inputs. A build calls it once its tools have ended and

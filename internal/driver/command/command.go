@@ -87,6 +87,9 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if s.skipsRollback(u) {
 		return driver.Plan{Warnings: []string{skippedByRollback}, Outputs: document.As[result](u.Previous.Result).Outputs}, nil
 	}
+	if err := s.checkMirrors(ctx, u); err != nil {
+		return driver.Plan{FailsAnyway: true}, err
+	}
 	plan := driver.Plan{Changes: applyChange(u), Outputs: s.plannedOutputs(nil)}
 	if s.Commands.Plan == "" {
 		return unplanned(u, plan, "the Unit has no plan command, so its effects are not shown"), nil
@@ -134,10 +137,15 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if s.skipsRollback(u) && !u.Mode.Redeploy {
 		return driver.Result{Result: u.Previous.Result, State: skipRollbackState, Warnings: []string{skippedByRollback}}, nil
 	}
+	if err := s.checkMirrors(ctx, u); err != nil {
+		return driver.Result{}, err
+	}
 	run, err := d.newRun(u, s, "apply", s.Commands.Apply)
 	if err != nil {
 		return driver.Result{}, err
 	}
+	var warnings []string
+	run.command.Warn = func(warning string) { warnings = append(warnings, warning) }
 	if err := run.change(ctx, applyChange(u)); err != nil {
 		return driver.Result{}, err
 	}
@@ -153,7 +161,8 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if s.Source != nil {
 		recorded.Applied.Revision = s.Source.Revision
 	}
-	return driver.Result{Result: document.From(recorded), State: s.state(u), Changes: applyChange(u), Text: run.transcript()}, nil
+	return driver.Result{Result: document.From(recorded), State: s.state(u), Changes: applyChange(u), Text: run.transcript(),
+		Warnings: warnings}, nil
 }
 
 // Verify runs the verify command.

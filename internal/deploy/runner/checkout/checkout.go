@@ -213,6 +213,7 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 	u.Checkout.Time = c.date
 	u.Checkout.AttachGit = c.attachGit
 	u.Checkout.Version = c.call.Version
+	u.Checkout.LackedBuildResults = c.lackedBuildResults
 	u.Checkout.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
 	u.Checkout.LinkTargets = func(ctx context.Context) (string, error) { return c.sources.linkTargets(ctx, unit) }
 	u.Checkout.UntaggedInputs = func(ctx context.Context, revision string) (string, error) {
