@@ -115,6 +115,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		plan.Changes = driver.Changes{}
 		plan.Warnings = noChangesWarning(plan.Text)
 	}
+	plan.Warnings = append(plan.Warnings, run.warnings...)
 	return plan, nil
 }
 
@@ -144,8 +145,6 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if err != nil {
 		return driver.Result{}, err
 	}
-	var warnings []string
-	run.command.Warn = func(warning string) { warnings = append(warnings, warning) }
 	if err := run.change(ctx, applyChange(u)); err != nil {
 		return driver.Result{}, err
 	}
@@ -162,7 +161,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		recorded.Applied.Revision = s.Source.Revision
 	}
 	return driver.Result{Result: document.From(recorded), State: s.state(u), Changes: applyChange(u), Text: run.transcript(),
-		Warnings: warnings}, nil
+		Warnings: run.warnings}, nil
 }
 
 // Verify runs the verify command.

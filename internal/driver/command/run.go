@@ -28,6 +28,7 @@ type run struct {
 	command     driver.Command
 	outputsFile string
 	output      driver.Head
+	warnings    []string
 }
 
 // newRun prepares the directory, the files and the environment for a script. name is the script's key in spec.commands. A Unit
@@ -64,7 +65,7 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 	r.command = driver.Command{
 		Name: name + " command", Path: args[0], Args: args[1:], Install: "install it in the job",
 		Dir: dir, Env: variables.Apply(u.Env.Apply(d.options.Env)),
-		Log: io.MultiWriter(u.Log, &r.output), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace, Script: true,
+		Log: io.MultiWriter(u.Log, &r.output), Mask: d.options.Mask, Grace: d.options.Timeouts.Grace, Script: true, Warn: r.warn,
 	}
 	return r, nil
 }
@@ -128,6 +129,12 @@ func (r *run) check(ctx context.Context) (changes bool, err error) {
 func (r *run) execute(ctx context.Context) error {
 	_, _ = fmt.Fprintln(r.unit.Log, driver.StepLine(r.command.Name)) // a full log must not stop the command
 	return r.unit.RunScripts(ctx, func() error { return r.command.Run(ctx) })
+}
+
+// warn logs a warning and keeps it for the report. It stays out of the transcript, which has only the command's own output.
+func (r *run) warn(warning string) {
+	r.warnings = append(r.warnings, warning)
+	_, _ = fmt.Fprintln(r.unit.Log, driver.WarningPrefix+warning) // a full log must not fail the command
 }
 
 // transcript returns the first lines of the command's redacted output.
