@@ -186,6 +186,9 @@ func TestParse(t *testing.T) {
 					tt.want.Requests[i].FailOn.Unpublished, tt.want.Requests[i].FailOn.Stuck = true, true
 				}
 			}
+			for i := range tt.want.Requests {
+				tt.want.Requests[i].FailOn.OutdatedTemplate = tt.event.Name == "schedule"
+			}
 			if diff := cmp.Diff(tt.want, got, wholeCalls); diff != "" {
 				t.Errorf("job (-want +got):\n%s", diff)
 			}

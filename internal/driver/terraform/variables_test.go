@@ -1,6 +1,9 @@
 package terraform_test
 
 import (
+	"cmp"
+	"context"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -11,18 +14,26 @@ import (
 func TestInputThatNamesAnUnsetVariable(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		input, settings, file string
-		jobEnv, unitEnv       []string
-		warns                 bool
+		input, value, settings, file string
+		jobEnv, unitEnv, guessed     []string
+		// deployed says whether a deployed Unit with the input has the "own" module or an "other" one.
+		deployed          string
+		rollback, refuses bool
 	}{
-		"nothing sets it":    {input: "size", warns: true},
-		"an unused var file": {input: "size", file: "prod.tfvars", warns: true},
-		"no such variable":   {input: "network"},
-		"variables":          {input: "size", settings: "variables: {size: large}"},
-		"varFiles":           {input: "size", settings: "varFiles: [prod.tfvars]", file: "prod.tfvars"},
-		"the module's own":   {input: "size", file: "a.auto.tfvars"},
-		"the job":            {input: "size", jobEnv: []string{"TF_VAR_size=large"}},
-		"env":                {input: "size", unitEnv: []string{"TF_VAR_size=large"}},
+		"nothing sets it":                {input: "size", refuses: true},
+		"an unused var file":             {input: "size", file: "prod.tfvars", refuses: true},
+		"the key of another module":      {input: "size", deployed: "other", refuses: true},
+		"a guess of another input":       {input: "size", guessed: []string{"/inputs/sizes"}, refuses: true},
+		"no such variable":               {input: "network"},
+		"variables":                      {input: "size", settings: "variables: {size: large}"},
+		"varFiles":                       {input: "size", settings: "varFiles: [prod.tfvars]", file: "prod.tfvars"},
+		"the module's own":               {input: "size", file: "a.auto.tfvars"},
+		"the job":                        {input: "size", jobEnv: []string{"TF_VAR_size=large"}},
+		"env":                            {input: "size", unitEnv: []string{"TF_VAR_size=large"}},
+		"a directory":                    {input: "size", value: "."},
+		"a guessed value":                {input: "size", guessed: []string{"/inputs/size"}},
+		"a key that a Unit has deployed": {input: "size", deployed: "own"},
+		"a rollback":                     {input: "size", rollback: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -33,14 +44,19 @@ func TestInputThatNamesAnUnsetVariable(t *testing.T) {
 			s := newStub(t, emptyPlan, "{}")
 			s.options.Env = append(s.options.Env, test.jobEnv...)
 			u := newFixture(t, files).with("{backend: {}, " + test.settings + "}")
-			u.Spec = u.Spec.With("inputs", document.NewMap().With(test.input, document.NewString("large")))
+			u.Spec = u.Spec.With("inputs", document.NewMap().With(test.input, document.NewString(cmp.Or(test.value, "large"))))
 			u.Env = append(u.Env, test.unitEnv...)
-			plan, err := terraform.New(s.options).Plan(t.Context(), u)
-			if err != nil {
-				t.Fatal(err)
+			u.Guessed = test.guessed
+			deployed := map[string]*document.Node{"own": u.Spec, "other": u.Spec.WithAt("/source/path", document.NewString("other"))}[test.deployed]
+			if !test.rollback {
+				u.Previous.HasPrecedent = func(_ context.Context, matches func(string, *document.Node) bool) (bool, error) {
+					return deployed != nil && matches("another", deployed), nil
+				}
 			}
-			if got := strings.Join(plan.Warnings, "\n"); strings.Contains(got, "inputs.size sets no variable") != test.warns {
-				t.Errorf("want a warning: %t, got %q", test.warns, got)
+			plan, err := terraform.New(s.options).Plan(t.Context(), u)
+			refused := strings.Contains(fmt.Sprint(err), "spec/inputs/size: sets no variable") && plan.FailsAnyway
+			if refused != test.refuses || (err != nil) != test.refuses {
+				t.Errorf("want a refusal: %t, got %v", test.refuses, err)
 			}
 		})
 	}

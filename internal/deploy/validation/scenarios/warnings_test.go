@@ -276,7 +276,7 @@ func TestReferenceInTheSyntaxOfTerraform(t *testing.T) {
 			Given:    `var dev/app input "\x24{net.outputs.release}"; push`,
 			Succeeds: "validate",
 			Then: `stderr app.yaml:…/variables/input: …net.outputs.release} is deployed as text…{fromReceipt: {unit: net, pointer: /outputs/release}}
-				plan -e dev; prints is deployed as text
+				! plan -e dev; prints is deployed as text
 				var dev/app input {fromReceipt: {unit: net, pointer: /outputs/release}}; deploy dev; omits as text; live dev/app v1 input=v1`,
 		}, {
 			Name:     "to a recorded output, without the word outputs",

@@ -1,0 +1,53 @@
+package command
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+func TestScriptsThatWouldDeleteABuildResult(t *testing.T) {
+	t.Parallel()
+	const result = "app/public/build"
+	files := fstest.MapFS{
+		"app/.gitignore":   {Data: []byte("/public/build/\n")},
+		"app/artisan":      {Data: []byte("#!/usr/bin/env php\nrequire 'public/build';")},
+		"app/assets.sh":    {Data: []byte("mkdir public/build")},
+		"app/bin/deploy":   {Data: []byte("#!/bin/bash\ncd \"$(dirname \"$0\")/..\"\n# Ship the build.\nrsync -a \\\n  --delete . \"$TARGET\"")},
+		"app/loop.sh":      {Data: []byte("sh loop.sh")},
+		"app/docs/a.html":  {},
+		"app/public/index": {},
+	}
+	for script, want := range map[string]bool{
+		"rsync -a --delete ./ host:/srv/www/":                            true,
+		"rsync -a --delete-after public/* host:/srv/build":               true,
+		`rsync -a --del "$PWD/" host:www > log 2>&1`:                     true,
+		"rsync -a --delete --exclude .gitignore ./ host:www":             true,
+		"rsync -a --delete ./ host:www; ssh host php artisan migrate":    true,
+		"ssh host 'cd /srv && ./stop'; rsync -a --delete ./ host:www":    true,
+		"(cd docs && make); rsync -a --delete ./ host:www":               true,
+		"cd .. && rsync -a --delete app/ host:www":                       true,
+		"aws s3 sync public s3://site --delete":                          true,
+		"gsutil -m rsync -r -d public gs://site":                         true,
+		"rclone sync public remote:site":                                 true,
+		"./bin/deploy":                                                   true,
+		"rsync -a ./ host:www":                                           false,
+		"rsync -a --delete docs/ host:www":                               false,
+		"cd docs && rsync -a --delete ./ host:www":                       false,
+		"rsync -a --delete host:www/ ./":                                 false,
+		"rsync -a --delete --exclude=/public/build ./ host:www":          false,
+		"rsync -a --delete --exclude={.git,'build'} ./ host:www":         false,
+		"rsync -a --delete --exclude-from=.gitignore ./ host:www":        false,
+		"rsync -a --delete --filter=':- .gitignore' ./ host:www":         false,
+		"sh assets.sh; rsync -a --delete ./ host:www":                    false,
+		"git push --delete . old; find . -delete # rsync --delete . www": false,
+		"sh loop.sh": false,
+	} {
+		m := readMirrors(files, "app", script)
+		copies := slices.ContainsFunc(m.sources, func(dir string) bool { return strings.HasPrefix(result, dir+"/") })
+		if got := copies && !m.mentions(result); got != want {
+			t.Errorf("%s: want that it deletes %s: %t, got %t", script, result, want, got)
+		}
+	}
+}
