@@ -2,6 +2,7 @@ package driver
 
 import (
 	"context"
+	"iter"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -37,8 +38,9 @@ type Checkout struct {
 	Mentions func(variables []string) (map[string]string, error)
 	// HasCopiedFiles reports whether the Unit's Analysis.CopiedFiles has any.
 	HasCopiedFiles func() bool
-	// Reads returns the committed files that have been read so far. observed is false if the file system cannot tell.
-	Reads func() (files []string, observed bool)
+	// Reads returns the content of the committed files that have been read so far, by path. It does not count as a read itself. observed is
+	// false if the file system cannot tell.
+	Reads func() (files iter.Seq2[string, []byte], observed bool)
 	// LackedBuildResults returns the directories below dir that Git ignores, and that the user's working tree has but Dir lacks.
 	LackedBuildResults func(ctx context.Context, dir string) []string
 	// Incidental adds to FileUsage.Incidental the paths that only the run reveals.

@@ -3,6 +3,7 @@ package terraform
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -18,27 +19,37 @@ import (
 // The checkout's reads show the files behind computed paths and run_cmd. Static analysis adds those that Terragrunt reads later or has
 // generated. A failure is only a warning, because Terragrunt may have other keys, such as those of a role that it assumes.
 func (s *session) redactDecryptedFiles(ctx context.Context, dir string) {
-	const consequence = "are redacted only where they are sensitive"
-	var read []string
-	observed := false
+	read, observed := maps.All(map[string][]byte{}), false
 	if s.unit.Checkout.Reads != nil {
 		read, observed = s.unit.Checkout.Reads()
 	}
 	tree := checkoutTree{os.DirFS(s.unit.Checkout.Dir)}
-	files, complete := decryptedFiles(tree, dir, path.Join(dir, s.spec.Terraform.generatedUnit()), driver.Variables(s.cli.env))
+	named, complete := decryptedFiles(tree, dir, path.Join(dir, s.spec.Terraform.generatedUnit()), driver.Variables(s.cli.env))
 	if !complete && !observed {
 		s.warned.add("A path in " + static.DecryptFunction + " is known only to Terragrunt, and this file system records no access times, " +
-			"so the values of that file " + consequence + ".")
+			"so the values of that file " + onlyIfSensitive + ".")
 	}
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(files, read)))) {
-		data, unreadable := tree.ReadFile(name) // Terragrunt reports a file that it cannot use
-		format := driver.SopsFormatOf(name, data)
-		if unreadable != nil || format == "" || s.unit.Sops == nil {
-			continue
+	for _, name := range named {
+		if data, err := tree.ReadFile(name); err == nil { // Terragrunt reports a file that it cannot use
+			s.redactIfEncrypted(ctx, name, data)
 		}
-		if err := s.unit.Sops.Redact(ctx, name, format, data); err != nil {
-			s.warned.add(fmt.Sprintf("gitopsctr cannot decrypt %s, so its values %s:\n%s", name, consequence, err))
+	}
+	for name, data := range read {
+		if !slices.Contains(named, name) {
+			s.redactIfEncrypted(ctx, name, data)
 		}
+	}
+}
+
+const onlyIfSensitive = "are redacted only where they are sensitive"
+
+func (s *session) redactIfEncrypted(ctx context.Context, name string, data []byte) {
+	format := driver.SopsFormatOf(name, data)
+	if format == "" || s.unit.Sops == nil {
+		return
+	}
+	if err := s.unit.Sops.Redact(ctx, name, format, data); err != nil {
+		s.warned.add(fmt.Sprintf("gitopsctr cannot decrypt %s, so its values %s:\n%s", name, onlyIfSensitive, err))
 	}
 }
 
