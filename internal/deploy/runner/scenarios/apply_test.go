@@ -59,7 +59,7 @@ func TestLock(t *testing.T) {
 			Given:   "fail unsaved; ! " + reconcile + " --reapply",
 			Refuses: reconcile + " --reapply",
 			Says:    "needs state recovery since…errored.tfstate…the unsaved state of an earlier run has stopped app",
-			Then:    "unchanged ! converge -e dev --yes; stderr has stopped app; unchanged converge -e dev --yes --fail-on unpublished",
+			Then:    "release app v2; push; ! converge -e dev --yes; stderr has stopped app; ran none; converge -e dev --yes --fail-on unpublished",
 			Allows:  "recover state -e dev --unit app --confirm-dealt-with; ! " + reconcile + " --reapply; stderr no backend",
 		}},
 	}.Run(t)
