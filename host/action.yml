@@ -12,8 +12,8 @@ inputs:
     default: ""
   environment:
     description: >-
-      Name of the environment. Optional for status, get and validate, which default to all environments. Not used by
-      promote and check-candidate.
+      Name of the environment. Optional for status, get and validate, which default to all environments. For promote, it
+      is the same as to-environment. Not used by check-candidate.
     default: ""
   from-environment:
     description: >-
