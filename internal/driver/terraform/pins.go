@@ -160,8 +160,11 @@ func (s *session) reportResolved() error {
 
 // reportRemoteRun corrects that report after a plan on HCP Terraform, which installs the modules itself and so takes the newest.
 func (s *session) reportRemoteRun() error {
+	if s.pinning == nil || s.pinning.resolved == nil { // Terragrunt skips init in a directory that is initialized
+		return nil
+	}
 	last := s.pinning.resolved
-	if last == nil || len(last.Older) == 0 {
+	if len(last.Older) == 0 {
 		return nil
 	}
 	remote := driver.Resolved{Versions: resource.Versions{Providers: last.Providers, Modules: maps.Clone(last.Modules)}, Missed: slices.Clone(last.Missed)}
