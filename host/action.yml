@@ -327,7 +327,7 @@ inputs:
   allow-older-source:
     description: >-
       Allow a source commit older than the applied one. Otherwise such a run, for example a re-run, ends with the result
-      stale. Not needed after a force-push.
+      stale. Not needed after a force-push. Also lets a promoted environment drop an unmerged hotfix.
     default: "false"
   allow-empty:
     description: >-

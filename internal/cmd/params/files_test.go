@@ -186,7 +186,8 @@ func TestNamesAreDeclaredOnce(t *testing.T) {
 func operationsOf(in params.Option) string {
 	var with, without []string
 	for _, op := range params.Operations {
-		if in.InputOf(op) {
+		isAlias := in.Name == "environment" && op == params.Promote // the Action reads it as to-environment
+		if in.InputOf(op) || isAlias {
 			with = append(with, string(op))
 		} else {
 			without = append(without, string(op))
