@@ -95,7 +95,8 @@ func (x *Index) stillSearched(p filePattern, listed map[string]bool, counts func
 var numbered = regexp.MustCompile(`^[vV]?[0-9]`)
 
 // searched reports whether a tool that used some files below a directory may have looked there for more. It need not list the directory
-// for that: it can ask Git, or probe for names. So only files of a single subdirectory among several count as read by their names.
+// for that: it can probe for names, or search several subdirectories. So files count as read by their names only if it has kept to one
+// subdirectory among several.
 func (x *Index) searched(dir string, used []string, listed map[string]bool) bool {
 	subdirectories := map[string]bool{}
 	for _, file := range used {
@@ -104,6 +105,12 @@ func (x *Index) searched(dir string, used []string, listed map[string]bool) bool
 			return true
 		}
 		subdirectories[name] = true
+	}
+	for other := range listed {
+		if below, isBelow := strings.CutPrefix(other, dir+"/"); isBelow && len(used) > 0 {
+			name, _, _ := strings.Cut(below, "/")
+			subdirectories[name] = true
+		}
 	}
 	return len(subdirectories) > 1 || (len(subdirectories) == 1 && x.countSubdirectories(dir) == 1)
 }

@@ -47,6 +47,7 @@ func TestRecordReadsNamesTheDirectoriesThatWereSearched(t *testing.T) {
 		{"all files but metadata and hidden ones", "site/a.html site/b.css", "", "site/**/* site/**/*.css site/**/*.html"},
 		{"a file of one subdirectory among several", "teams/a/seed.sql", "", "teams/a/**/*.sql"},
 		{"the same after a listing", "teams/a/seed.sql", "teams", "teams/**/*.sql teams/a/**/*.sql"},
+		{"the same after a search of another subdirectory", "teams/a/seed.sql", "teams/b", "teams/**/*.sql teams/a/**/*.sql"},
 		{"files of two subdirectories", "teams/a/x.go teams/b/x.go", "", "teams/**/*.go teams/a/**/*.go teams/b/**/*.go"},
 		{"a file of the only subdirectory", "only/a/x.sql", "", "only/**/*.sql only/a/**/*.sql"},
 		{"a file of a numbered subdirectory", "steps/001/up.sql", "", "steps/**/*.sql steps/001/**/*.sql"},

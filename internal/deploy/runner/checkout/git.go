@@ -6,7 +6,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -21,6 +23,7 @@ func (c *Checkout) attachGit(ctx context.Context, at driver.GitLink) (detach fun
 		if err := c.sources.Pool.git.Export(commit, c.Dir(), gitDir); err != nil {
 			return nil, err
 		}
+		_ = os.Chtimes(c.gitIndex(), unreadIndex, time.Time{}) // otherwise it counts as read, which is the safe error
 		c.exported = true
 	}
 	link, target := c.gitLink(at, gitDir)
@@ -28,6 +31,17 @@ func (c *Checkout) attachGit(ctx context.Context, at driver.GitLink) (detach fun
 		return nil, err
 	}
 	return func() { _ = os.RemoveAll(link) }, nil // if it stays, it is removed with the other files that the tool left
+}
+
+// unreadIndex is the access time of a Git index that no tool has read.
+var unreadIndex = time.Unix(1, 0)
+
+func (c *Checkout) gitIndex() string { return filepath.Join(c.Dir()+".git", "index") }
+
+// hasAskedGit reports whether a tool has read the Git index. It can then know the files of any directory without listing it.
+func (c *Checkout) hasAskedGit() bool {
+	info, err := os.Lstat(c.gitIndex())
+	return c.exported && err == nil && platform.AccessTime(info).After(unreadIndex)
 }
 
 // gitLink returns where to write the file .git, and the path of the Git directory to put in it. Inside the checkout that

@@ -111,6 +111,13 @@ func (c *Checkout) observe() observation {
 		maps.Copy(outside, setOf(slices.DeleteFunc(unlisted, scan.Covers)))
 	}
 	seen.Outside = slices.Sorted(maps.Keys(outside))
+	if c.hasAskedGit() {
+		for file := range seen.Read {
+			for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
+				seen.Listed[dir] = true
+			}
+		}
+	}
 	return seen
 }
 

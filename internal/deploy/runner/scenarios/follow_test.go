@@ -90,6 +90,32 @@ func TestScriptThatReadsEverythingFollowsEverything(t *testing.T) {
 	}.Run(t)
 }
 
+func TestScriptGetsTheFirstMigrationOfAnotherService(t *testing.T) {
+	hosttest.Long(t)
+	const added = "; deploy dev; write services/pay/db/1.sql pay; push"
+	enginetest.Table{
+		Programs: true,
+		Steps:    followSteps,
+		Given:    "write job/notes none; write services/orders/db/1.sql orders; write services/pay/db/notes.txt none",
+		Rows: []enginetest.Row{{
+			Name:     "a search of both services",
+			Given:    "script dev job find ../services/orders/db ../services/pay/db -name *.sql | xargs cat" + added,
+			Succeeds: convergeDev,
+			Then:     "prints app has run",
+		}, {
+			Name:     "the files that Git lists",
+			Given:    `script dev job git ls-files "../services/*.sql" | xargs cat` + added,
+			Succeeds: convergeDev,
+			Then:     "prints app has run",
+		}, {
+			Name:     "one file, and the commit from Git",
+			Given:    "script dev job git rev-parse HEAD && cat ../services/orders/db/1.sql" + added,
+			Succeeds: convergeDev,
+			Then:     "omits app has run",
+		}},
+	}.Run(t)
+}
+
 func TestRootFollowsTheNamesOfAFileset(t *testing.T) {
 	const stays = "; push; unchanged " + convergeDev
 	enginetest.Table{
