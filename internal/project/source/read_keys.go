@@ -69,11 +69,6 @@ func WholeRead(record resource.Reads) string {
 	return ""
 }
 
-// RecordsContent reports whether a record says that a whole directory has the content that it has in this tree.
-func (x *Index) RecordsContent(record resource.Reads, dir string) bool {
-	return record[path.Join(dir, everything)] == x.ID(dir)
-}
-
 func namesOf(record resource.Reads, kind readKeyKind) (names []string) {
 	for key := range record {
 		if k := parseReadKey(key); k.kind == kind {

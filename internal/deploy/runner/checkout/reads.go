@@ -44,7 +44,7 @@ func (c *Checkout) outsideGlobs() (globs []string) {
 }
 
 // wholeDirectory returns the directory of which the Unit follows every file, or "". That is for a script without source.inputs that has
-// read everything in a deployment. A mirror later reads only the files that differ, so the directory stays while the script lists it.
+// read everything in a deployment. It stays, because a later run may read only the files that differ, or end early.
 func (c *Checkout) wholeDirectory(seen observation, isRollback bool) string {
 	earlier := source.WholeRead(c.call.Reads)
 	switch {
@@ -54,10 +54,8 @@ func (c *Checkout) wholeDirectory(seen observation, isRollback bool) string {
 		return ""
 	case seen.lastScanned != "":
 		return seen.lastScanned
-	case slices.Contains(seen.last.listed, earlier), c.index.RecordsContent(c.call.Reads, earlier):
-		return earlier
 	}
-	return ""
+	return earlier
 }
 
 // runsFiles reports whether the Unit is a script, for which no analysis can say which files it needs.

@@ -36,6 +36,7 @@ func TestScriptThatReadsEverythingFollowsEverything(t *testing.T) {
 	hosttest.Long(t)
 	const pack = "tar -c .. | cksum"
 	const runs, stays = "; deploy dev; prints app has run", "; push; unchanged " + convergeDev
+	const forgets = "script dev job true; set dev/app spec.source.inputs [notes]; deploy dev; "
 	const notice = "from now on an edit of any file runs it again"
 	enginetest.Table{
 		Programs: true,
@@ -57,18 +58,18 @@ func TestScriptThatReadsEverythingFollowsEverything(t *testing.T) {
 			Succeeds: convergeDev,
 			Then:     "prints its inputs cannot be checked; write src/a.txt a2" + stays,
 		}, {
-			Name:     "a script that only lists the repository goes on, and one that does not stops",
-			Given:    "script dev job ls -R ..; deploy dev; write top.txt new; push",
+			Name:     "a run that ends early does not end it",
+			Given:    "script dev job true; deploy dev; write top.txt new; deploy dev; write top.txt newer; push",
 			Succeeds: convergeDev,
-			Then:     "prints app has run; script dev job true" + runs + "; write top.txt newer" + stays,
+			Then:     "prints app has run",
 		}, {
 			Name:     "a scan in prepare hides no read of the script",
-			Given:    "script dev job cat ../src/a.txt; set dev/app spec.prepare [" + pack + "]; push",
+			Given:    forgets + "script dev job cat ../src/a.txt; set dev/app spec.prepare [" + pack + "]; push",
 			Succeeds: convergeDev,
 			Then:     "prints its inputs cannot be checked; write src/b.txt b2" + stays + "; write src/a.txt a2" + runs,
 		}, {
 			Name:     "a file that prepare has replaced",
-			Given:    "script dev job true; deploy dev; script dev job " + pack + "; set dev/app spec.prepare [echo b2 > ../src/b.txt]; push",
+			Given:    forgets + "script dev job " + pack + "; set dev/app spec.prepare [echo b2 > ../src/b.txt]; push",
 			Succeeds: convergeDev,
 			Then:     "prints " + notice + "; write top.txt new" + runs,
 		}, {
