@@ -3,6 +3,7 @@ package driver
 import (
 	"io/fs"
 	"slices"
+	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
 )
@@ -11,12 +12,31 @@ import (
 // Locations have the form "file:line".
 type FileUsage struct {
 	Reads []FileRead
+	// Globs are further patterns, from the repository root, for which a new or removed match changes the result. Unlike Reads, they are only
+	// followed, and never compared with the working tree.
+	Globs []string
 	// Incidental lists files and directories, from the repository root, that the tool reads although only the Unit's inputs among
 	// them affect the result, such as a build context. They are always checked out, and reading them is no reason for a warning.
 	Incidental []string
 	// Needs judges content of the user's working tree, in the directories of the Unit's inputs, that the checkout lacks. If it is
 	// nil, everything but caches and hidden files is Optional.
 	Needs func(LocalFile) Need
+}
+
+// GlobLiteral returns the pattern that matches only one name.
+func GlobLiteral(name string) string { return globEscapes.Replace(name) }
+
+var globEscapes = strings.NewReplacer(`*`, `\*`, `?`, `\?`, `[`, `\[`, `]`, `\]`, `{`, `\{`, `}`, `\}`)
+
+// Enumerated returns the Globs, and the patterns of the Reads that list a directory.
+func (u FileUsage) Enumerated() []string {
+	globs := slices.Clone(u.Globs)
+	for _, read := range u.Reads {
+		if read.Listing {
+			globs = append(globs, read.Pattern)
+		}
+	}
+	return globs
 }
 
 // A LocalFile is a file or directory that the user's working tree has, but a checkout does not.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 
@@ -44,8 +43,5 @@ func (s *session) checkImmutable(ctx context.Context, d difference) error {
 		fmt.Sprintf("the release changes %s that browsers keep for a year, because the name looks like a hash: %s",
 			wording.Count(len(keys), "file"), wording.Some(keys, 3)),
 		fmt.Sprintf("use a new name or, if returning visitors may keep the old content, add a rule such as {path: %q, cacheControl: no-cache}",
-			globLiteral.Replace(keys[0])))
+			driver.GlobLiteral(keys[0]))) // Next.js has keys such as pages/[id].js
 }
-
-// globLiteral turns a key into the pattern that matches only that key. Next.js has keys such as pages/[id].js.
-var globLiteral = strings.NewReplacer(`*`, `\*`, `?`, `\?`, `[`, `\[`, `]`, `\]`, `{`, `\{`, `}`, `\}`)

@@ -102,7 +102,13 @@ func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 func (a *analyzer) files() driver.FileUsage {
 	usage := config.FileUsage(a.subject.Tree, a.dir, a.stringVariables())
 	usage.Needs = a.needs
+	usage.Globs = []string{loadedGlob(a.dir)}
 	return usage
+}
+
+// loadedGlob returns the pattern of the configuration and var files that the tool loads from a directory, whatever source.inputs says.
+func loadedGlob(dir string) string {
+	return path.Join(driver.GlobLiteral(dir), "{*.tf,*.tofu,*.auto.tfvars,terraform.tfvars}{,.json}")
 }
 
 // environ returns the environment of the tool, as far as it is known without secrets.

@@ -76,12 +76,21 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	out.Files = func() driver.FileUsage {
 		template := *a
 		template.dir = cmp.Or(unit.Template, t.own)
-		return driver.FileUsage{Incidental: t.incidentalFiles(unit), Needs: template.needs}
+		return driver.FileUsage{Incidental: t.incidentalFiles(unit), Needs: template.needs, Globs: t.globs(unit)}
 	}
 	if out.Claim = t.backendClaim(unit); out.Claim == nil {
 		out.Claim = t.directoryClaim()
 	}
 	return out
+}
+
+// globs returns driver.FileUsage.Globs. The patterns of a local module are no Reads, because a hook may generate their files.
+func (t *terragruntAnalyzer) globs(unit *static.Unit) []string {
+	globs := []string{loadedGlob(t.dir)}
+	if unit.Module == "" {
+		return globs
+	}
+	return append(globs, config.FileUsage(t.subject.Tree, unit.Module, unit.Inputs.Strings()).Enumerated()...)
 }
 
 // read reads the unit in dir, and returns an empty description if that fails. If Terragrunt cannot read the unit either, the run

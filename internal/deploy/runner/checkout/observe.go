@@ -128,7 +128,8 @@ func (c *Checkout) outsideInputs(p period) (files []string) {
 		incidental.Add(c.inputs.dir)
 	}
 	for file := range p.read {
-		harmless := source.IsMetadata(file) || (incidental.Covers(file) && !p.prepares)
+		isLoaded := c.analysis.Loads != nil && path.Dir(file) == c.inputs.dir && c.analysis.Loads(path.Base(file)) // such as a version file
+		harmless := (source.IsMetadata(file) && !isLoaded) || (incidental.Covers(file) && !p.prepares)
 		if !harmless && !c.inputs.Covers(file) {
 			files = append(files, file)
 		}

@@ -34,13 +34,11 @@ func (c *Checkout) RecordReads(isRollback bool) resource.Reads {
 }
 
 // outsideGlobs returns the patterns that the source enumerates, as Terraform's fileset does, unless the inputs have all possible matches.
-func (c *Checkout) outsideGlobs() (globs []string) {
-	for _, read := range c.usage.Reads {
-		if dir, _ := doublestar.SplitPattern(read.Pattern); read.Listing && !c.inputs.Covers(dir) {
-			globs = append(globs, read.Pattern)
-		}
-	}
-	return globs
+func (c *Checkout) outsideGlobs() []string {
+	return slices.DeleteFunc(c.usage.Enumerated(), func(glob string) bool {
+		dir, _ := doublestar.SplitPattern(glob)
+		return c.inputs.Covers(dir)
+	})
 }
 
 // wholeDirectory returns the directory of which the Unit follows every file, or "". That is for a script without source.inputs that has

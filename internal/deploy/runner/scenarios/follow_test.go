@@ -134,6 +134,12 @@ func TestRootFollowsTheNamesOfAFileset(t *testing.T) {
 			Succeeds: convergeDev,
 			Then:     "ran none",
 		}, {
+			Name:     "a new var file that source.inputs leaves out",
+			Given:    `set dev/db spec.source.inputs ["*.tf"]; deploy dev; write modules/db/unused.tfvars a = 1` + stays + "; write modules/db/a.auto.tfvars dir = 1; push",
+			Succeeds: convergeDev,
+			Says:     "a.auto.tfvars changed",
+			Then:     "ran dev/db",
+		}, {
 			Name:     "inputs: [] follows nothing",
 			Given:    "set dev/db spec.source.inputs []; push",
 			Succeeds: convergeDev,

@@ -19,6 +19,18 @@ import (
 // Values are the values of input variables, by name.
 type Values map[string]cty.Value
 
+// Strings returns the text of each value, or Unknown if it is no known string.
+func (v Values) Strings() map[string]string {
+	texts := map[string]string{}
+	for name, value := range v {
+		texts[name] = Unknown
+		if value, _ := value.Unmark(); value.IsKnown() && !value.IsNull() && value.Type() == cty.String {
+			texts[name] = value.AsString()
+		}
+	}
+	return texts
+}
+
 // Set assigns a variable. A nil value is unknown.
 func (v Values) Set(name string, value *document.Node) {
 	v[name] = cty.DynamicVal
