@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -100,36 +101,51 @@ func (c *Checkout) conversionRemedy() string {
 	const commit = "commit them without the conversion"
 	switch {
 	case c.runsFiles():
-		return "convert them with spec.prepare, leave those that it does not need out of source.inputs, or " + commit
+		return "convert them in place with spec.prepare, leave those that it does not need out of source.inputs, or " + commit
 	case resource.HasPrepare(c.call.Kind):
-		return "convert them with spec.prepare, or " + commit
+		return "convert them in place with spec.prepare, or " + commit
 	}
 	return commit
 }
 
-// lackedBy returns a function that reports whether the last deployment lacked a file, or had it without a filter. If that deployment cannot
-// be read, the Unit may already run with the file.
+// lackedBy returns a function that reports whether the last deployment lacked a file with a Git filter. It is false if any environment
+// already deploys the same script with that file, as for a new Stack or environment.
 func (c *Checkout) lackedBy(ctx context.Context, previous driver.Previous) func(file string) bool {
-	lacked := sync.OnceValue(func() func(string) bool {
-		if previous.Spec == nil {
-			return func(string) bool { return true }
+	return func(file string) bool {
+		if previous.Spec != nil {
+			if spec := previous.Spec(ctx); spec == nil || c.hadFiltered(ctx, spec, file) { // an unreadable deployment may have had it
+				return false
+			}
 		}
-		spec := previous.Spec(ctx)
-		revision := spec.Path("source", "revision").Str()
-		if revision == "" {
-			return func(string) bool { return spec != nil }
+		if previous.HasPrecedent == nil {
+			return true
 		}
-		deployed, err := c.sources.Index(ctx, revision)
-		if err != nil {
-			return func(string) bool { return false }
-		}
-		attributes := deployed.Attributes()
-		return func(file string) bool {
-			_, had := deployed.Entry(file)
-			return !had || attributes.Of(file).Filter == ""
-		}
-	})
-	return func(file string) bool { return lacked()(file) }
+		isOld, _ := previous.HasPrecedent(ctx, func(name string, spec *document.Node) bool { // a failed search exempts nothing
+			return c.isSameScript(name, spec) && c.hadFiltered(ctx, spec, file)
+		})
+		return !isOld
+	}
+}
+
+// isSameScript reports whether another Unit gets its files in the same way, and has the same name or commands.
+func (c *Checkout) isSameScript(name string, spec *document.Node) bool {
+	same := func(path ...string) bool { return document.Equal(spec.Path(path...), c.call.Spec.Path(path...)) }
+	isRelated := resource.LocalName(name) == resource.LocalName(c.call.Unit) || same("commands")
+	return isRelated && same("source", "path") && same("source", "inputs") && same("prepare")
+}
+
+// hadFiltered reports whether the commit of a deployed spec has a file with a Git filter. A commit that cannot be read may have it.
+func (c *Checkout) hadFiltered(ctx context.Context, spec *document.Node, file string) bool {
+	revision := spec.Path("source", "revision").Str()
+	if revision == "" {
+		return false
+	}
+	deployed, err := c.sources.Index(ctx, revision)
+	if err != nil {
+		return true
+	}
+	_, had := deployed.Entry(file)
+	return had && deployed.Attributes().Of(file).Filter != ""
 }
 
 // namedByScripts guesses the paths that the files which the spec names refer to.

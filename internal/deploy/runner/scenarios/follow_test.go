@@ -175,6 +175,11 @@ func TestScriptGetsNoCiphertextOfAnUnlockedFile(t *testing.T) {
 			Succeeds: convergeDev,
 			Then:     "prints app has run; prints Git converts job/old.env",
 		}, {
+			Name:     "a new environment with a script that another one deploys",
+			Given:    "script prod job true; decrypt job/old.env",
+			Succeeds: "promote -e prod --converge --yes",
+			Then:     "prints app has run",
+		}, {
 			Name: "a rollback",
 			Given: `write job/new.env cipher; deploy dev; remove job/new.env; deploy dev
 				write job/new.env cipher; decrypt job/new.env`,
