@@ -87,9 +87,11 @@ func (s *session) begin(ctx context.Context) error {
 	}
 	s.warned.add(s.pin.Warning(c.tool.Product))
 	s.warned.add(c.overriddenVariables()...)
-	if err := c.checkInputs(ctx); err != nil {
+	idleInputs, err := c.checkInputs(ctx)
+	if err != nil {
 		return err
 	}
+	s.warned.add(idleInputs...)
 	s.openSchemaCache(ctx)
 	s.planner = &planner{cli: c, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned, planFile: filepath.Join(s.unit.TempDir, planName),
 		onRemoteRun: s.reportRemoteRun}

@@ -54,14 +54,16 @@ func (c *cli) overriddenVariables() (warnings []string) {
 }
 
 // checkInputs refuses a new key of the Unit's inputs that names a variable without a value. Unlike in Terragrunt or in a Command Unit,
-// such a key sets nothing, so the variable would keep its default.
-func (c *cli) checkInputs(ctx context.Context) error {
+// such a key sets nothing, so the variable would keep its default. It returns a warning for a key that is deployed already, or that names
+// a sensitive variable, which only the deploying job may set.
+func (c *cli) checkInputs(ctx context.Context) (warnings []string, _ error) {
 	hasPrecedent := c.unit.Previous.HasPrecedent
 	if c.spec.Terraform.Terragrunt != nil || hasPrecedent == nil {
-		return nil
+		return nil, nil
 	}
 	for _, input := range c.unit.Spec.Get("inputs").Fields() {
-		if _, declared := c.module.Variable(input.Key); !declared || c.setsVariable(input.Key) || c.mayOrderUnits(input) {
+		variable, declared := c.module.Variable(input.Key)
+		if !declared || c.setsVariable(input.Key) || c.mayOrderUnits(input) {
 			continue
 		}
 		isOld, err := hasPrecedent(ctx, func(name string, spec *document.Node) bool {
@@ -69,14 +71,15 @@ func (c *cli) checkInputs(ctx context.Context) error {
 			return isRelated && spec.Get("inputs").Has(input.Key)
 		})
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if !isOld {
-			return finalError{driver.Invalid(inputPointer(input), "sets no variable, so the variable "+input.Key+" would not get this value",
+		if !isOld && !variable.Secret {
+			return nil, finalError{driver.Invalid(inputPointer(input), "sets no variable, so the variable "+input.Key+" would not get this value",
 				"move it to terraform.variables; if it should only run the Unit again, give it a name that no variable has")}
 		}
+		warnings = append(warnings, fmt.Sprintf("The Unit's inputs.%s sets no variable. To pass the value to the module, move it to terraform.variables.", input.Key))
 	}
-	return nil
+	return warnings, nil
 }
 
 // mayOrderUnits reports whether an input may be the /applied/path of a producer: its value is a directory of the repository, or is not known yet.

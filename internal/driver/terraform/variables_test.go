@@ -17,8 +17,8 @@ func TestInputThatNamesAnUnsetVariable(t *testing.T) {
 		input, value, settings, file string
 		jobEnv, unitEnv, guessed     []string
 		// deployed says whether a deployed Unit with the input has the "own" module or an "other" one.
-		deployed          string
-		rollback, refuses bool
+		deployed                 string
+		rollback, refuses, warns bool
 	}{
 		"nothing sets it":                {input: "size", refuses: true},
 		"an unused var file":             {input: "size", file: "prod.tfvars", refuses: true},
@@ -32,12 +32,13 @@ func TestInputThatNamesAnUnsetVariable(t *testing.T) {
 		"env":                            {input: "size", unitEnv: []string{"TF_VAR_size=large"}},
 		"a directory":                    {input: "size", value: "."},
 		"a guessed value":                {input: "size", guessed: []string{"/inputs/size"}},
-		"a key that a Unit has deployed": {input: "size", deployed: "own"},
+		"a key that a Unit has deployed": {input: "size", deployed: "own", warns: true},
+		"a sensitive variable":           {input: "token", warns: true},
 		"a rollback":                     {input: "size", rollback: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			files := map[string]string{"main.tf": `variable "size" { default = "small" }`}
+			files := map[string]string{"main.tf": `variable "size" { default = "small" }`, "token.tf": `variable "token" { sensitive = true }`}
 			if test.file != "" {
 				files[test.file] = `size = "large"`
 			}
@@ -57,6 +58,9 @@ func TestInputThatNamesAnUnsetVariable(t *testing.T) {
 			refused := strings.Contains(fmt.Sprint(err), "spec/inputs/size: sets no variable") && plan.FailsAnyway
 			if refused != test.refuses || (err != nil) != test.refuses {
 				t.Errorf("want a refusal: %t, got %v", test.refuses, err)
+			}
+			if got := strings.Join(plan.Warnings, "\n"); strings.Contains(got, "sets no variable") != test.warns {
+				t.Errorf("want a warning: %t, got %q", test.warns, got)
 			}
 		})
 	}
