@@ -41,7 +41,7 @@ type Checkout struct {
 	// Reads returns the content of the committed files that have been read so far, by path. It does not count as a read itself. observed is
 	// false if the file system cannot tell.
 	Reads func() (files iter.Seq2[string, []byte], observed bool)
-	// LackedBuildResults returns the directories below dir that Git ignores, and that the user's working tree has but Dir lacks.
+	// LackedBuildResults returns the directories and bundles below dir that Git ignores, and that the user's working tree has but Dir lacks.
 	LackedBuildResults func(ctx context.Context, dir string) []string
 	// Incidental adds to FileUsage.Incidental the paths that only the run reveals.
 	Incidental func(paths []string)

@@ -4,10 +4,13 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -52,11 +55,18 @@ func (s spec) checkMirrors(ctx context.Context, u driver.Unit) error {
 type mirrors struct {
 	// sources are the paths, from the root of the repository, that those commands may copy.
 	sources []string
-	// names has the elements of all paths that the script mentions, except for the targets.
+	// names has the elements of all paths that the script mentions up to its last such command, except for the targets.
 	names map[string]bool
+	// excluded are the patterns that those commands leave out.
+	excluded []string
 }
 
-func (m mirrors) mentions(dir string) bool { return m.names[path.Base(dir)] }
+// mentions reports whether the script builds or excludes a path.
+func (m mirrors) mentions(name string) bool {
+	return m.names[path.Base(name)] || slices.ContainsFunc(m.excluded, func(pattern string) bool {
+		return doublestar.MatchUnvalidated("**/"+strings.Trim(pattern, "/")+"/**", name)
+	})
+}
 
 var (
 	// deletingCopy matches a command such as rsync --delete, aws s3 sync --delete, gsutil rsync -d or rclone sync.
@@ -69,8 +79,8 @@ var (
 
 // readMirrors reads a script that runs in dir, the shell scripts that it names, and the lists of exclusions of its copies.
 func readMirrors(files fs.FS, dir, script string) mirrors {
-	m := mirrors{names: map[string]bool{}}
-	read := map[string]bool{}
+	var m mirrors
+	read, named := map[string]bool{}, map[string]bool{}
 	var scan func(dir, text string)
 	scan = func(dir, text string) {
 		for _, c := range simpleCommands(dir, text) {
@@ -80,9 +90,10 @@ func readMirrors(files fs.FS, dir, script string) mirrors {
 				target := operands[len(operands)-1]
 				mentioned = slices.DeleteFunc(slices.Clone(mentioned), func(word string) bool { return word == target })
 				m.sources = append(m.sources, c.paths(operands[:len(operands)-1])...)
+				m.excluded = append(m.excluded, c.exclusions()...)
 			}
 			for name := range strings.FieldsFuncSeq(strings.Join(mentioned, "/"), func(r rune) bool { return strings.ContainsRune("/*{},", r) }) {
-				m.names[name] = true
+				named[name] = true
 			}
 			for _, file := range c.paths(operands) {
 				content := smallFile(files, file)
@@ -91,6 +102,12 @@ func readMirrors(files fs.FS, dir, script string) mirrors {
 					read[file] = true
 					scan(c.dir, content)
 				}
+				if deletes && !isShellScript {
+					m.excluded = append(m.excluded, strings.Fields(comment.ReplaceAllString(content, "$1"))...)
+				}
+			}
+			if deletes { // a later command, such as a restart, cannot build anything in time
+				m.names = maps.Clone(named)
 			}
 		}
 	}
@@ -147,6 +164,16 @@ func (c simpleCommand) operands() (operands []string) {
 		}
 	}
 	return operands
+}
+
+// exclusions returns the patterns of --exclude.
+func (c simpleCommand) exclusions() (patterns []string) {
+	for i, word := range c.words {
+		if i > 0 && c.words[i-1] == "--exclude" {
+			patterns = append(patterns, word)
+		}
+	}
+	return patterns
 }
 
 // paths returns the paths in the repository that some words of the command may stand for. "dir/*" stands for dir.

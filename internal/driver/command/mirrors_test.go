@@ -16,6 +16,7 @@ func TestScriptsThatWouldDeleteABuildResult(t *testing.T) {
 		"app/assets.sh":    {Data: []byte("mkdir public/build")},
 		"app/bin/deploy":   {Data: []byte("#!/bin/bash\ncd \"$(dirname \"$0\")/..\"\n# Ship the build.\nrsync -a \\\n  --delete . \"$TARGET\"")},
 		"app/loop.sh":      {Data: []byte("sh loop.sh")},
+		"app/globs":        {Data: []byte("# results\nb*d/\n")},
 		"app/docs/a.html":  {},
 		"app/public/index": {},
 	}
@@ -42,6 +43,10 @@ func TestScriptsThatWouldDeleteABuildResult(t *testing.T) {
 		"rsync -a --delete --filter=':- .gitignore' ./ host:www":         false,
 		"sh assets.sh; rsync -a --delete ./ host:www":                    false,
 		"git push --delete . old; find . -delete # rsync --delete . www": false,
+		"rsync -a --delete ./ host:www; pm2 restart public/build/a.js":   true,
+		"rsync -a --delete --exclude docs ./ host:www":                   true,
+		"rsync -a --delete --exclude public ./ host:www":                 false,
+		"rsync -a --delete --exclude-from=globs ./ host:www":             false,
 		"sh loop.sh": false,
 	} {
 		m := readMirrors(files, "app", script)

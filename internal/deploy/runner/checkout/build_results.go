@@ -28,7 +28,8 @@ func (c *Checkout) lackedBuildResults(ctx context.Context, root string) (results
 	for _, file := range w.lacking(candidates) {
 		name := path.Base(file.Path)
 		isLocal := localState.MatchString(name) && !slices.Contains(shippedState, name)
-		if file.Dir && !isLocal && file.Ignored() {
+		isBundle := slices.Contains([]string{".js", ".css"}, path.Ext(name))
+		if (file.Dir || isBundle) && !isLocal && file.Ignored() {
 			results = append(results, file.Path)
 		}
 	}
