@@ -56,6 +56,8 @@ type AttemptedChange struct {
 	Preexisting bool `json:"preexisting,omitzero"`
 	// Producers has a number for each producer, which changes with each of its deployments that changes something.
 	Producers Generations `json:"producers"`
+	// Versions are those of the run's modules and providers.
+	Versions Versions `json:"versions,omitzero"`
 }
 
 // A BlockedPlan says what an approval code allows, for a reader who cannot run the plan. It has no values.
@@ -156,6 +158,7 @@ var attemptedChangeShape = shape.Open(shape.Object("",
 	shape.Required("outcome", shape.Text(nonEmpty), ""),
 	shape.Required("repair", shape.AnyFlag, ""),
 	shape.Optional("preexisting", shape.AnyFlag, ""),
+	shape.Omitted("versions", versionsShape, ""),
 	shape.Required("producers", shape.Table("", nil, shape.AnyInteger), "")))
 
 var blockedPlanShape = shape.Open(shape.Object("",

@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -66,16 +67,34 @@ func (t Task) recordsVersions() bool {
 	return t.receipt != nil && !t.receipt.Deployment.Versions.Empty()
 }
 
-// ownPins returns the versions in the Unit's deployment record.
+// unfinishedChange returns the last run that began a change and has not succeeded, or the zero value.
+func (t Task) unfinishedChange() resource.AttemptedChange {
+	attempt, _ := t.view.State.Attempt(t.Unit.Name) // the Unit's status reports an unreadable record
+	if !attempt.Invalidates() || attempt.LastChange == nil {
+		return resource.AttemptedChange{}
+	}
+	return *attempt.LastChange
+}
+
+// ownPins returns the versions in the Unit's deployment record. After a failed change it returns the versions of that run, because older
+// ones would destroy what it has created, unless the task returns from that run's document to the deployed one.
 func (t Task) ownPins() pinChoice {
+	failed := t.unfinishedChange()
+	returns := failed.UnitBlob != t.Unit.Blob && t.receipt != nil && t.receipt.UnitBlob == t.Unit.Blob
+	if !failed.Versions.Empty() && !returns {
+		return pinChoice{Pins: driver.Pins{Versions: failed.Versions}, origin: report.Textf("its last attempt")}
+	}
 	if t.receipt == nil {
 		return pinChoice{}
 	}
 	return pinChoice{Pins: driver.Pins{Versions: t.receipt.Deployment.Versions}, origin: report.Textf("its last deployment")}
 }
 
-// lastProviders returns the providers of the Unit's last run.
+// lastProviders returns the providers of the last run that may have written the Unit's state.
 func (t Task) lastProviders() map[string]string {
+	if providers := t.unfinishedChange().Versions.Providers; providers != nil {
+		return providers
+	}
 	if t.receipt == nil {
 		return nil
 	}

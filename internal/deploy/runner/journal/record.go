@@ -33,7 +33,8 @@ func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 		Changed: slices.Clone(previous.Changed), UnrecordedOutputs: previous.UnrecordedOutputs || j.unrecordedOutputs,
 	}
 	if begins {
-		a.LastChange = &resource.AttemptedChange{UnitBlob: a.UnitBlob, DesiredRevision: a.DesiredRevision, Outcome: outcome, Producers: j.Producers}
+		a.LastChange = &resource.AttemptedChange{UnitBlob: a.UnitBlob, DesiredRevision: a.DesiredRevision, Outcome: outcome, Producers: j.Producers,
+			Versions: j.Versions}
 	}
 	if !j.begun && previous.Operation == j.Operation {
 		a.BlockedPromotion = previous.BlockedPromotion

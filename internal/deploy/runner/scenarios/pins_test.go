@@ -34,6 +34,8 @@ const (
 	missed   = "prints takes the newest modules in place of those that …module server is m3 instead of m1; "
 	// testedRelease gives dev the release v2 with the second versions, and then offers the third ones.
 	testedRelease = "offer m2 2.0.0; release app v2; deploy dev; offer m3 3.0.0"
+	// failedRelease lets its promotion fail after it has begun to change prod.
+	failedRelease = testedRelease + "; break prod/app; ! " + promote + "; mend prod/app"
 	// testedModule does the same for the release v1.
 	testedModule = "offer m2 2.0.0; reapply dev; offer m3 3.0.0"
 )
@@ -65,6 +67,8 @@ func TestPinsOfEveryPolicy(t *testing.T) {
 			"promote -e prod; merge prod", "reconcile -e prod --unit app", "v1 m2"),
 		gets("a promotion with the same value", "offer m2 2.0.0; var dev/app input 2; deploy dev; offer m3 3.0.0", promote, "v1 m2"),
 		gets("a reapply", "offer m2 2.0.0", reapply, "v1 m1 1.0.0"),
+		gets("the retry of a failed reapply", testedModule+"; break prod/app; ! "+reapply+"; mend prod/app", converge, "v1 m2 2.0.0"),
+		gets("a rollback of a failed release", failedRelease, rollBack, "v1 m1 2.0.0"),
 		gets("a reapply while dev is ahead", testedRelease, reapply, "v1 m2 2.0.0"),
 		gets("a rollback, which keeps the newer provider", testedRelease+"; "+promote, rollBack, "v1 m1 2.0.0"),
 		{Name: "a promotion whose module is gone", Given: testedRelease + "; offer m3 3.0.0 m2", Blocks: promote,
@@ -79,6 +83,7 @@ func TestPinsOfEveryPolicy(t *testing.T) {
 		pushed := "push; checkout main" + policy.beforeHotfix
 		hotfixes := []enginetest.Row{
 			gets("a hotfix", hotfix+pushed, policy.hotfix, "fixed m1 1.0.0"),
+			gets("a hotfix of a failed release", failedRelease+"; checkout fix main; release app fixed; "+pushed, policy.hotfix, "fixed m2 2.0.0"),
 			gets("a hotfix of the constraint", hotfix+"write modules/app/call newer; "+pushed, policy.hotfix, "fixed m3"),
 			{Name: "a hotfix whose module is gone", Given: hotfix + "offer m3 3.0.0 m1; " + pushed, Succeeds: policy.hotfix,
 				Then: missed + "has prod/app fixed m3"},
