@@ -59,7 +59,7 @@ func (p *pinning) differing(modules map[string]remoteModule) map[string]remoteMo
 		_, tried := p.exchanges[path]
 		// A module can read files of its repository that its digest does not cover, so another commit is a difference too.
 		otherCommit := pin.Commit != "" && m.Commit != "" && pin.Commit != m.Commit
-		if isPinned && !tried && (pin.Version != m.Version || otherCommit) {
+		if isPinned && !tried && !m.isExact && (!isSameModule(m.ModuleVersion, pin) || otherCommit) {
 			found[path] = m
 		}
 	}

@@ -114,6 +114,12 @@ func (p *pinning) pinOf(path string, m remoteModule) (resource.ModuleVersion, bo
 	return pin, found
 }
 
+// isSameModule compares an installed module with its pin. One commit can have several digests, because that of a root module leaves out
+// the files that Terragrunt adds for a unit.
+func isSameModule(m, pin resource.ModuleVersion) bool {
+	return m.Version == pin.Version || (pin.Commit != "" && m.Commit == pin.Commit)
+}
+
 // resolve describes what init has installed. It reads the modules again, because init is free to replace them.
 func (p *pinning) resolve() driver.Resolved {
 	r := driver.Resolved{Versions: resource.Versions{Providers: p.cli.lockedProviders()}}
@@ -136,8 +142,8 @@ func (p *pinning) resolve() driver.Resolved {
 		pin, isPinned := p.pinOf(path, m)
 		switch {
 		case !isPinned:
-		case m.Version == pin.Version:
-			if p.replaced(path) && e.newest.Version != pin.Version {
+		case m.isExact || isSameModule(m.ModuleVersion, pin):
+			if p.replaced(path) && !isSameModule(e.newest, pin) {
 				r.Older = append(r.Older, driver.ModuleDifference{Path: path, Pinned: pin, Newest: e.newest})
 			}
 		case p.replaced(path) && m.constraint == config.ComputedConstraint: // a variable gives this run another constraint

@@ -172,6 +172,9 @@ func TestPinnedSourceOfTerragrunt(t *testing.T) {
 		return planWithPins(t, newDriver(t, nil), f.with("{backend: {}, observeOutputs: [release], terragrunt: {}}"), pins)
 	}
 	tested := plan(resource.Versions{})
+	root := tested.Modules[driver.RootModule]
+	root.Version = "sha256:of-a-unit-that-adds-other-files"
+	plan(resource.Versions{Modules: map[string]resource.ModuleVersion{driver.RootModule: root}}).expect(t, "one in .", "", "")
 	repository.commit("two", `variable "required" {}`)
 	pinned := plan(tested.Versions)
 	pinned.expect(t, "one in .", driver.RootModule, "")

@@ -24,7 +24,11 @@ type remoteModule struct {
 	// source is the address in its call, and constraint the argument version.
 	source, constraint string
 	fromRegistry       bool
+	// isExact is set for a root module whose source names one version in a registry, so that it cannot move.
+	isExact bool
 }
+
+var exactRegistrySource = regexp.MustCompile(`^tfr://.*[?&]version=v?\d+\.\d+\.\d+[\w.+-]*(&|$)`)
 
 // remoteModules returns the remote modules of the working directory by the path of their calls. One that is no clone has no Commit.
 func (c *cli) remoteModules(download *terragrunt.Download) (map[string]remoteModule, error) {
@@ -44,6 +48,7 @@ func (c *cli) remoteModules(download *terragrunt.Download) (map[string]remoteMod
 		switch caller := entry.CallerKey(); {
 		case path == driver.RootModule:
 			m.source, m.Commit = download.Source, checkedOut(download.Top(c.dir))
+			m.isExact = exactRegistrySource.MatchString(m.source)
 		case m.fromRegistry:
 			if constraints[caller] == nil {
 				constraints[caller] = c.constraintsIn(listed[caller].Dir)
