@@ -2,6 +2,8 @@ package driver
 
 import (
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
@@ -14,10 +16,15 @@ type Pins struct {
 }
 
 // Module returns the pin of a module, given the path of its call and its resource.ModuleVersion.Call. A call whose source or constraint
-// has changed has none.
+// has changed has none. A call that the pinned run lacked gets the pin of another one with the same source and constraint.
 func (p Pins) Module(path, call string) (resource.ModuleVersion, bool) {
 	for _, modules := range []map[string]resource.ModuleVersion{p.Modules, p.Fallback} {
 		if pin, found := modules[path]; found && (pin.Call == call || pin.Call == "") {
+			return pin, true
+		}
+	}
+	for _, other := range slices.Sorted(maps.Keys(p.Modules)) {
+		if pin := p.Modules[other]; pin.Call == call {
 			return pin, true
 		}
 	}
