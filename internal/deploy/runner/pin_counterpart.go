@@ -18,6 +18,8 @@ type counterpart struct {
 	files unitinputs.Unit
 	// observed is the state's commit of the observed branch.
 	observed *gitstate.Snapshot
+	// isRestored reports whether a rollback has published its document.
+	isRestored func() (bool, error)
 	// sameDir is set if both Units apply the same directory.
 	sameDir bool
 }
@@ -44,7 +46,11 @@ func (u *promotedUnit) counterpartAt(ctx context.Context, from resource.Promotio
 	if theirs == nil || theirs.Kind != ours.Kind || theirs.Source() == nil {
 		return nil, nil
 	}
-	return &counterpart{name: theirs.Name, files: unitinputs.OfDesired(from.Environment, theirs.Unit), observed: receipts,
+	isRestored := func() (bool, error) {
+		target, err := u.session.restoredFrom(ctx, from.DesiredRevision, theirs)
+		return target != "", err
+	}
+	return &counterpart{isRestored: isRestored, name: theirs.Name, files: unitinputs.OfDesired(from.Environment, theirs.Unit), observed: receipts,
 		sameDir: path.Clean(resource.AppliedPath(theirs.Spec)) == path.Clean(resource.AppliedPath(ours.Spec))}, nil
 }
 

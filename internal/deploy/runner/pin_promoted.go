@@ -159,7 +159,7 @@ func (u *promotedUnit) isPromotion(ctx context.Context, kind releaseKind) (bool,
 }
 
 // testedPins returns the versions of the counterpart's newest run of the task's files. A promotion looks first in the state that it has
-// read, so that it deploys what its plan has shown. If there is no such run, a promotion is a hotfix, and keeps the Unit's own versions.
+// read, so that it deploys what its plan has shown.
 func (u *promotedUnit) testedPins(ctx context.Context, kind releaseKind) (pinChoice, error) {
 	isPromotion, err := u.isPromotion(ctx, kind)
 	if err != nil {
@@ -186,13 +186,33 @@ func (u *promotedUnit) testedPins(ctx context.Context, kind releaseKind) (pinCho
 	case err != nil, theirs == nil, run == nil && !isPromotion:
 		return pinChoice{}, err
 	case run == nil:
-		return u.task.ownPins(), nil
+		return u.untestedPins(ctx)
+	}
+	// An edit of the Unit's own directory has nothing to do with the release to which the counterpart was rolled back.
+	if editsOwnRoot := !isPromotion && !theirs.sameDir && u.task.recordsVersions(); editsOwnRoot {
+		if restored, err := theirs.isRestored(); restored || err != nil {
+			return u.task.ownPins(), err
+		}
 	}
 	choice := u.choiceOf(run.versions(theirs.hasSameCalls(u.task.Unit.Unit, *run)))
 	if !u.isPatch {
 		choice.retest = &remedy.Remedy{Operation: remedy.Reapply, Environment: u.last.Promotion.Environment, Name: theirs.name}
 	}
 	return choice, nil
+}
+
+// untestedPins returns the versions for a promotion of files that the counterpart has not run. That is a hotfix, which keeps the Unit's
+// own, unless the policy lets a promotion take the head of the source branch.
+func (u *promotedUnit) untestedPins(ctx context.Context) (pinChoice, error) {
+	rules := u.task.view.Rules
+	policy, err := rules.Policy()
+	if err != nil || policy.Promote != resource.PromoteHead || rules.MainlineHead() == "" {
+		return u.task.ownPins(), err
+	}
+	if merged, err := u.session.executor.store.History.IsAncestor(ctx, u.files.Source.Revision, rules.MainlineHead()); merged || err != nil {
+		return pinChoice{}, err
+	}
+	return u.task.ownPins(), nil
 }
 
 // upstreamPins returns the versions that the counterpart runs now. If it deploys the same directory, a call that it has since changed or

@@ -81,7 +81,12 @@ func (w *Session) rollbackTarget(ctx context.Context, t Task) (string, error) {
 	if preview := t.preview(); preview.RolledBack {
 		return cmp.Or(preview.RollbackTarget, t.view.Origins().Hold(t.Unit.Name).Target()), nil
 	}
-	messages, err := publish.MessagesOf(ctx, w.executor.store.History, t.revision(), t.Unit.Path, t.Unit.Blob)
+	return w.restoredFrom(ctx, t.revision(), t.Unit)
+}
+
+// restoredFrom returns the target of the rollback that has published a Unit's document on a desired branch, or "".
+func (w *Session) restoredFrom(ctx context.Context, revision string, u *observed.Unit) (string, error) {
+	messages, err := publish.MessagesOf(ctx, w.executor.store.History, revision, u.Path, u.Blob)
 	for _, message := range messages {
 		if target := publish.RollbackTarget(message); target != "" {
 			return target, nil

@@ -50,6 +50,9 @@ func pinTable(settings string, rows ...enginetest.Row) enginetest.Table {
 	return enginetest.Table{Given: "unit dev/app; unit prod/app; " + settings + "; offer m1 1.0.0; deploy dev; " + promote, Steps: pinSteps, Rows: rows}
 }
 
+// ownDirectory gives prod/app a root that dev does not run.
+const ownDirectory = "copy modules/app/main.tf modules/own/main.tf; write modules/own/release v1; set prod/app spec.source.path modules/own; "
+
 // promotedValue makes size a value that promotions bring.
 const promotedValue = "var dev/app size 1; var prod/app size {fromPromotion: {}}"
 
@@ -94,7 +97,6 @@ func TestPinsOfEveryPolicy(t *testing.T) {
 
 func TestPinsOfProvenPromotions(t *testing.T) {
 	const rolledBack = testedRelease + "; " + promote + "; " + rollBack
-	const ownDirectory = "copy modules/app/main.tf modules/own/main.tf; write modules/own/release v1; set prod/app spec.source.path modules/own; "
 	const secondUnit = "; offer m2 2.0.0; deploy dev; offer m3 3.0.0"
 	// equalEndings adds two Terragrunt Units with different names, whose paths end alike.
 	equalEndings := func(moduleOfProd string) string {
@@ -157,6 +159,11 @@ func TestPinsBetweenPromotions(t *testing.T) {
 		gets("a converge brings new files", testedRelease, converge, "v2 m2 2.0.0"),
 		gets("a late converge", testedRelease+"; mark second main; release app v3; deploy dev", converge+" --source-revision ${second}", "v2 m2"),
 		gets("a converge of files that dev need not run", "set prod spec.policy.promote head; offer m2 2.0.0; release app v2; push", converge, "v2 m2"),
+		gets("a promotion of such files", "set prod spec.policy.promote head; offer m2 2.0.0; release app v2; push", promote, "v2 m2"),
+		gets("a hotfix under that policy", "set prod spec.policy.promote head; push; offer m2 2.0.0; checkout fix main; release app fixed; push; checkout main",
+			promote+" --hotfix fix", "fixed m1"),
+		gets("an edit of its own directory while dev is rolled back", ownDirectory+testedRelease+"; "+promote+"; "+rollBackDev+" --converge; "+
+			"write modules/own/release v9; push", converge, "v9 m2"),
 		gets("a converge brings a setting", testedModule+"; "+promote+"; var prod/app size 2; push", converge, "v1 m1"),
 		enginetest.Row{Name: "a new value of a producer", Given: "offer m2 2.0.0; release net v2; deploy dev; offer m3 3.0.0", Succeeds: promote,
 			Then: "has prod/net v2 m2; live prod/app v1 input=v2 module=m1 provider=1.0.0"},
