@@ -62,7 +62,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	for _, warning := range outcome.warnings {
 		result.AddWarning(report.Quote(warning).Locating(w.locate(ctx, t, warning)))
 	}
-	for _, warning := range slices.Concat(outcome.explained, pins.warnings()) {
+	for _, warning := range slices.Concat(outcome.explained, pins.warnings(err != nil)) {
 		result.AddWarning(warning)
 	}
 	result.Adoption = outcome.review.adoption

@@ -55,6 +55,7 @@ func (p *pinning) accept(r driver.Resolved, log io.Writer) error {
 		retest := p.choice.retest
 		return report.Explain("this Unit cannot get the modules that %s ran", p.choice.origin).Quoting(describeMissed(r.Missed)...).
 			Advising("to test the newest ones, use the operation `reapply` for `%s` in `%s`, and then promote again", retest.Name, retest.Environment).
+			Advising("if `%s` has newer files by now, promote those", retest.Environment).
 			Hinting("the command for the reapply is: %s", retest.Command()).Err()
 	}
 	p.resolved = r
@@ -79,15 +80,19 @@ func (p *pinning) retrying(attempt func(context.Context) error) func(context.Con
 	}
 }
 
-// warnings names the versions that are not the chosen ones. In a plan, it also names the chosen ones that are not the newest.
-func (p *pinning) warnings() (warnings []*report.Explanation) {
+// warnings names the versions that are not the chosen ones. In a plan and after a failure, it also names the chosen ones that are not
+// the newest.
+func (p *pinning) warnings(failed bool) (warnings []*report.Explanation) {
 	if missed := p.resolved.Missed; len(missed) > 0 {
 		warnings = append(warnings, report.Explain("this Unit takes the newest modules in place of those that %s ran", p.choice.origin).
 			Quoting(describeMissed(missed)...))
 	}
-	if older := p.resolved.Older; len(older) > 0 && p.task.action == report.Plan {
-		warnings = append(warnings, report.Explain("this Unit gets the modules that %s ran, which are not the newest", p.choice.origin).
-			Quoting(describeOlder(older)...))
+	if older := p.resolved.Older; len(older) > 0 && (failed || p.task.action == report.Plan) {
+		warning := report.Explain("this Unit gets the modules that %s ran, which are not the newest", p.choice.origin).Quoting(describeOlder(older)...)
+		if retest := p.choice.retest; failed && retest != nil {
+			warning = warning.Advising("if it needs a newer one, use the operation `reapply` for `%s` in `%s`, and then promote again", retest.Name, retest.Environment)
+		}
+		warnings = append(warnings, warning)
 	}
 	if p.providersRejected {
 		warnings = append(warnings, report.Explain("this Unit takes the newest providers, because the tool rejects those that %s ran", p.choice.origin))

@@ -74,6 +74,8 @@ func TestPinsOfEveryPolicy(t *testing.T) {
 		gets("a rollback of a failed release", failedRelease, rollBack, "v1 m1 2.0.0"),
 		gets("a reapply while dev is ahead", testedRelease, reapply, "v1 m2 2.0.0"),
 		gets("a rollback, which keeps the newer provider", testedRelease+"; "+promote, rollBack, "v1 m1 2.0.0"),
+		gets("the advice after a release has failed with an older module", testedRelease+"; break prod/app; ! "+promote+
+			"; prints server is m2, and the newest is m3…if it needs a newer one; mend prod/app; reapply dev", promote, "v2 m3"),
 		{Name: "a promotion whose module is gone", Given: testedRelease + "; offer m3 3.0.0 m2", Blocks: promote,
 			Says:   "cannot get the modules that dev ran: module server is m3 instead of m2 (it is gone)…reapply for app in dev, and then promote again",
 			Allows: "run-printed reconcile; " + promote + "; has prod/app v2 m3"},
