@@ -104,7 +104,8 @@ func (t Program) CheckTakeover(module string, previous driver.Previous) error {
 	case previous.Result != nil: // the Receipt names no tool, so the Unit may run with this one already
 		return nil
 	}
-	if owner == "" || owner == t.Product || writer == t.Product {
+	linksToOwner := owner == OpenTofu && productAt(platform.RealPath(t.Path)) == OpenTofu // terraform may be a link to tofu
+	if owner == "" || owner == t.Product || writer == t.Product || linksToOwner {
 		return nil
 	}
 	return driver.Invalid("/terraform/tool",

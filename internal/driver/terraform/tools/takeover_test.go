@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -46,5 +47,17 @@ func TestCheckTakeover(t *testing.T) {
 				t.Errorf("want the error %q, got %q", test.want, got)
 			}
 		})
+	}
+}
+
+func TestOpenTofuUnderTheNameTerraformTakesNothingOver(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	link := filepath.Join(dir, "terraform")
+	if err := errors.Join(os.WriteFile(filepath.Join(dir, "tofu"), nil, 0o600), os.Symlink("tofu", link)); err != nil {
+		t.Fatal(err)
+	}
+	if err := At(nil, link).CheckTakeover(dir, driver.Previous{Result: document.NewMap(), Tool: "tofu 1.13.0"}); err != nil {
+		t.Errorf("want no error, got %v", err)
 	}
 }
