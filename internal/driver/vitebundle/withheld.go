@@ -15,19 +15,20 @@ func (s *session) checkWithheld(ctx context.Context) error {
 	if len(s.spec.Job.withheld)+len(s.spec.Job.foreign) == 0 || s.keepsVersion(ctx) {
 		return nil
 	}
-	const fix = `declare it in spec.env or spec.secretEnv; if the site must do without it, set it to "" in spec.env`
+	const declare = "declare it in spec.env or spec.secretEnv"
 	foreign, err := s.mentions(s.spec.Job.foreign)
 	if err != nil {
 		return err
 	}
 	if len(foreign) > 0 {
-		s.warn(fmt.Sprintf("the build does not get another Unit's secret, which the site names: %s; %s", listed(foreign), fix))
+		s.warn(fmt.Sprintf("the build does not get another Unit's secret, which the site names: %s; if the site needs it, %s", listed(foreign), declare))
 	}
 	withheld, err := s.mentions(s.spec.Job.withheld)
 	if err != nil || len(withheld) == 0 {
 		return err
 	}
-	return driver.Invalid("/env", "the build does not get a variable of the job that the site names: "+listed(withheld), fix)
+	return driver.Invalid("/env", "the build does not get a variable of the job that the site names: "+listed(withheld),
+		declare+`; if the site must do without it, remove it from the job, or set it to "" in the step that runs gitopsctr`)
 }
 
 // keepsVersion reports whether the run is a rollback, which cannot edit its document, or has the build inputs of the last deployment.
