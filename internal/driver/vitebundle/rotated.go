@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -21,7 +22,7 @@ func (s *session) checkRotated(ctx context.Context, digest string) error {
 	if requested := s.unit.Mode.Reapply && !s.unit.Mode.Preserve; !requested {
 		return nil
 	}
-	named, err := s.mentions(embeddedSecrets(s.unit.Spec))
+	named, err := s.mentions(append(embeddedSecrets(s.unit.Spec), s.inheritedSecrets()...))
 	if err != nil || len(named) == 0 {
 		return err
 	}
@@ -39,6 +40,13 @@ func (s *session) checkRotated(ctx context.Context, digest string) error {
 	}
 	return driver.Invalid("/secretEnv", "a reapply keeps the bundle, which lacks the present value of "+listed(lacking),
 		fix+"; to repair the site with the old value, reapply only the Unit that publishes it")
+}
+
+// inheritedSecrets returns the inherited variables that are secrets. Others, such as the commit of the job, must not stop a reapply.
+func (s *session) inheritedSecrets() []string {
+	return slices.DeleteFunc(slices.Clone(s.spec.Job.inherited), func(name string) bool {
+		return !driver.SuggestsSecret(name) && !slices.Contains(s.unit.WorkflowSecrets, name)
+	})
 }
 
 // lacking returns the entries of variables, which is keyed by name, whose values are in no file of a bundle.
@@ -61,7 +69,7 @@ func (s *session) lacking(ctx context.Context, b *bundle.Remote, variables map[s
 	}
 	patterns := map[string]*regexp.Regexp{}
 	for name := range variables {
-		value, _ := driver.Lookup(s.unit.Env, name)
+		value, _ := driver.Lookup(s.unit.Env.Apply(s.driver.options.Env), name)
 		patterns[name] = embeddedForm(value)
 	}
 	lacking := maps.Clone(variables)

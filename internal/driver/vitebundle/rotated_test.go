@@ -71,6 +71,25 @@ func TestReapplyOfABundleWithASecret(t *testing.T) {
 	}
 }
 
+func TestReapplyOfABundleWithAnInheritedVariable(t *testing.T) {
+	t.Parallel()
+	for variable, refusal := range map[string]string{"REACT_APP_MAPS_KEY": "KEY_VERSION", "REACT_APP_COMMIT": ""} {
+		t.Run(variable, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t)
+			f.tool("npm", `[ "$1" = ci ] || { mkdir -p dist; echo "$`+variable+`" > dist/index.html; }`)
+			u := f.variant(variant{"dev", "", ""})
+			u.Checkout.Mentions = naming(variable)
+			f.options.Env = append(f.options.Env, variable+"=canary-2")
+			first, _ := f.builds(u)
+			f.options.Env = append(f.options.Env, variable+"=canary-3")
+			u.Mode, u.Previous.Recorded = driver.Mode{Reapply: true}, first.Artifacts
+			_, err := vitebundle.New(f.options).Reconcile(t.Context(), u)
+			wantRefusal(t, err, "/secretEnv", refusal)
+		})
+	}
+}
+
 // deleteTags deletes the tags of the fixture's repository, and leaves their bundles.
 func (f *fixture) deleteTags() {
 	f.t.Helper()
