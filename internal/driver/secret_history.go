@@ -21,4 +21,6 @@ type EarlierRun struct {
 	Spec *document.Node
 	// Commit returns the files of its source.revision. It may fetch.
 	Commit func() (fs.FS, error)
+	// WorkflowSecrets is Unit.WorkflowSecrets according to the workflows of that commit.
+	WorkflowSecrets []string
 }

@@ -40,14 +40,25 @@ func SecretVariables(workspaceDir, directory string) (names []string) {
 	}
 	defer func() { _ = workspace.Close() }() // it was only read from
 	for dir := directory; ; dir = path.Dir(dir) {
-		actions, _ := fs.Glob(workspace.FS(), path.Join(dir, ".github/actions/*")) // the directory is optional
-		for _, f := range workflowsIn(filepath.Join(workspaceDir, dir)) {
-			names = append(names, fromSecrets(variablesOf(f.data, workspace.FS(), actions))...)
-		}
+		names = append(names, secretVariablesOf(workflowsIn(filepath.Join(workspaceDir, dir)), workspace.FS(), dir)...)
 		if dir == path.Dir(dir) {
 			return names
 		}
 	}
+}
+
+// SecretVariablesIn is SecretVariables for the files of a commit.
+func SecretVariablesIn(commit fs.FS) []string {
+	return secretVariablesOf(workflowsOf(commit), commit, ".")
+}
+
+// secretVariablesOf searches the workflows of the repository in a directory of the workspace.
+func secretVariablesOf(workflows []workflowFile, workspace fs.FS, dir string) (names []string) {
+	actions, _ := fs.Glob(workspace, path.Join(dir, ".github/actions/*")) // the directory is optional
+	for _, f := range workflows {
+		names = append(names, fromSecrets(variablesOf(f.data, workspace, actions))...)
+	}
+	return names
 }
 
 var (

@@ -71,16 +71,21 @@ func manualWorkflows(worktree string) []workflowFile {
 }
 
 // workflowsIn returns the readable workflows of a worktree.
-func workflowsIn(worktree string) (found []workflowFile) {
+func workflowsIn(worktree string) []workflowFile {
 	root, err := os.OpenRoot(worktree)
 	if err != nil {
 		return nil
 	}
 	defer func() { _ = root.Close() }() // it was only read from
+	return workflowsOf(root.FS())
+}
+
+// workflowsOf returns the readable workflows among the files of a repository.
+func workflowsOf(repository fs.FS) (found []workflowFile) {
 	for _, dir := range []string{".github/workflows", ".gitea/workflows", ".forgejo/workflows"} {
-		files, _ := fs.ReadDir(root.FS(), dir) // it may be missing
+		files, _ := fs.ReadDir(repository, dir) // it may be missing
 		for _, f := range files {
-			if data, err := fs.ReadFile(root.FS(), path.Join(dir, f.Name())); err == nil {
+			if data, err := fs.ReadFile(repository, path.Join(dir, f.Name())); err == nil {
 				found = append(found, workflowFile{f.Name(), data})
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -79,21 +80,22 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		Offline:      settings.Offline,
 		Warnings:     sweepWarnings,
 		Settings: runner.Settings{
-			Workspace:       s.Getenv("GITHUB_WORKSPACE"),
-			Temp:            temp,
-			Drivers:         driver.NewRegistry(append(coreDrivers(s, settings, temp, masker, installer), applications...)...),
-			Env:             toolEnvironment(s, settings.DriverEnv),
-			WorkflowSecrets: workflowSecrets(s, repository),
-			Images:          images,
-			PublicLog:       hasPublicLog(s),
-			Controller:      controller(s),
-			LeaseOwner:      leaseOwner(s).String(),
-			LockDir:         os.TempDir(),
-			StateDir:        stateDir(s),
-			WorkflowRun:     workflowRun(s, token),
-			Artifacts:       artifacts(s, token),
-			MaxParallel:     settings.MaxParallel,
-			Masker:          masker,
+			Workspace:         s.Getenv("GITHUB_WORKSPACE"),
+			Temp:              temp,
+			Drivers:           driver.NewRegistry(append(coreDrivers(s, settings, temp, masker, installer), applications...)...),
+			Env:               toolEnvironment(s, settings.DriverEnv),
+			WorkflowSecrets:   workflowSecrets(s, repository),
+			WorkflowSecretsIn: workflowSecretsIn(s),
+			Images:            images,
+			PublicLog:         hasPublicLog(s),
+			Controller:        controller(s),
+			LeaseOwner:        leaseOwner(s).String(),
+			LockDir:           os.TempDir(),
+			StateDir:          stateDir(s),
+			WorkflowRun:       workflowRun(s, token),
+			Artifacts:         artifacts(s, token),
+			MaxParallel:       settings.MaxParallel,
+			Masker:            masker,
 		},
 	})
 	if err != nil {
@@ -116,6 +118,14 @@ func workflowSecrets(s *cli.IO, repository string) []string {
 		return nil
 	}
 	return notify.SecretVariables(workspace, filepath.ToSlash(directory))
+}
+
+// workflowSecretsIn returns runner.Settings.WorkflowSecretsIn.
+func workflowSecretsIn(s *cli.IO) func(fs.FS) []string {
+	if s.Getenv("GITHUB_WORKSPACE") == "" {
+		return nil
+	}
+	return notify.SecretVariablesIn
 }
 
 // toolPath resolves the relative path of a tool against dir, if the program is there. A bare name is left to be searched in PATH, and

@@ -8,6 +8,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
 	"sync"
 	"time"
@@ -40,6 +41,8 @@ type Settings struct {
 	Env []string
 	// WorkflowSecrets names the variables that the job's workflow sets from the forge's secrets. It is nil outside a workflow.
 	WorkflowSecrets []string
+	// WorkflowSecretsIn returns those of the workflows in a commit. It is nil outside a workflow too.
+	WorkflowSecretsIn func(commit fs.FS) []string
 	// Images checks pinned images; nil disables that.
 	Images Images
 	// Masker hides secret values in driver output, errors and plan texts; nil hides nothing.

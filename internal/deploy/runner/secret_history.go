@@ -27,7 +27,7 @@ func (w *Session) uncountedRuns(ctx context.Context, t Task) (runs []driver.Earl
 	add := func(revision, name string) {
 		if u := w.executor.Environments.UnitAt(ctx, revision, name); u != nil && u.Source() != nil {
 			commit := func() (fs.FS, error) { return w.executor.store.SourceSnapshot(ctx, u.Source().Revision) }
-			runs = append(runs, driver.EarlierRun{Spec: u.Spec, Commit: commit})
+			runs = append(runs, driver.EarlierRun{Spec: u.Spec, Commit: commit, WorkflowSecrets: w.workflowSecretsAt(ctx, u.Source().Revision)})
 		}
 	}
 	if t.receipt != nil && t.receipt.Deployment.SecretCounts == nil {
@@ -42,6 +42,25 @@ func (w *Session) uncountedRuns(ctx context.Context, t Task) (runs []driver.Earl
 		add(attempt.DesiredRevision, t.Unit.Name)
 	}
 	return runs
+}
+
+// workflowSecretsAt returns the variables that the workflows of a source commit set from secrets. It returns none outside a workflow.
+func (w *Session) workflowSecretsAt(ctx context.Context, revision string) []string {
+	find := w.executor.WorkflowSecretsIn
+	if find == nil {
+		return nil
+	}
+	if known, ok := w.workflowSecrets.Load(revision); ok {
+		names, _ := known.([]string)
+		return names
+	}
+	commit, err := w.executor.store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return nil // the present workflow still counts
+	}
+	names := find(commit)
+	w.workflowSecrets.Store(revision, names)
+	return names
 }
 
 // hasRecorded searches the history of the observed branch for a matching result of the Unit, under any of its names. A commit or a

@@ -31,6 +31,8 @@ type Session struct {
 	outputs sync.Map
 	// declaredObjects holds the driver.Inventory of each neighbor that has been asked, by its name and spec.
 	declaredObjects sync.Map
+	// workflowSecrets holds the results of workflowSecretsAt, by revision.
+	workflowSecrets sync.Map
 	// settledBundles holds the names of the Units whose embedded secrets the run has checked or warned about.
 	settledBundles sync.Map
 	// authoredUnits reads the environment's Unit documents once.

@@ -58,9 +58,15 @@ func (c *cli) tallySecrets() secretTally {
 	}
 	tally.lost = slices.Compact(slices.Sorted(slices.Values(tally.lost)))
 
+	for _, name := range tally.lost {
+		// Only a workflow shows that some values are secrets, so a run outside it must not forget them.
+		if value, _ := driver.Lookup(c.options.Env, variablePrefix+name); value != "" && c.unit.WorkflowSecrets == nil {
+			given[name] = max(given[name], history.Counts[name])
+		}
+	}
 	maps.DeleteFunc(given, func(name string, n int64) bool { return n == 0 || !exposes(c.module, name) })
 	// Empty counts are recorded only if later runs would otherwise have to guess.
-	if len(given)+len(c.declaredCarriers(c.unit.Spec))+len(c.workflowCarriers(unknownModule)) > 0 {
+	if len(given)+len(c.declaredCarriers(c.unit.Spec))+len(carriers(c.unit.WorkflowSecrets, unknownModule)) > 0 {
 		tally.counts = given
 	}
 	return tally
@@ -133,7 +139,7 @@ func (c *cli) uncountedCarriers() (names []string) {
 		}
 	}
 	if previous.Secrets.Counts == nil || previous.Dirty {
-		names = append(names, c.workflowCarriers(c.module)...)
+		names = append(names, carriers(c.unit.WorkflowSecrets, c.module)...)
 	}
 	return names
 }
@@ -148,18 +154,18 @@ func (c *cli) declaredCarriers(spec *document.Node) (names []string) {
 	return names
 }
 
-// workflowCarriers returns the variables that the workflow sets from secrets, and that a module exposes.
-func (c *cli) workflowCarriers(module *config.Module) []string {
-	return slices.DeleteFunc(slices.Clone(c.unit.WorkflowSecrets), func(name string) bool {
+// carriers returns those of some environment variables that set a variable which a module exposes.
+func carriers(names []string, module *config.Module) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		variable, sets := strings.CutPrefix(name, variablePrefix)
 		return !sets || !exposes(module, variable)
 	})
 }
 
-// earlierWorkflowCarriers is workflowCarriers for the module of an earlier run, whose variable may be gone or sensitive now. If that module
-// cannot be read, any variable counts.
+// earlierWorkflowCarriers returns the carriers of an earlier run among the secrets of its workflow and of the present one. Its variable may
+// be gone or sensitive now. If its module cannot be read, any variable counts.
 func (c *cli) earlierWorkflowCarriers(run driver.EarlierRun) []string {
-	all := c.workflowCarriers(unknownModule)
+	all := carriers(slices.Concat(c.unit.WorkflowSecrets, run.WorkflowSecrets), unknownModule)
 	if len(all) == 0 {
 		return nil
 	}
@@ -168,7 +174,7 @@ func (c *cli) earlierWorkflowCarriers(run driver.EarlierRun) []string {
 		return all
 	}
 	dir := path.Clean(document.As[spec](run.Spec).Source.Path)
-	return c.workflowCarriers(config.ReadModule(commit, dir, c.tool.Product == tools.OpenTofu))
+	return carriers(all, config.ReadModule(commit, dir, c.tool.Product == tools.OpenTofu))
 }
 
 // recorded returns the counts after a plan was applied. A partial apply may leave the secrets of earlier runs in the state.

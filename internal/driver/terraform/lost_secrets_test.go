@@ -28,10 +28,10 @@ func TestRunsThatLackADeployedSecret(t *testing.T) {
 	)
 	for name, test := range map[string]struct {
 		// workflow is a variable that the workflow sets from a secret, and uncounted the spec of a run without counts.
-		env, flag, varFile, spec, workflow, uncounted string
-		committed, dirty                              bool
-		before, want                                  counts
-		lost                                          string
+		env, flag, varFile, spec, workflow, earlierWorkflow, uncounted string
+		committed, dirty                                               bool
+		before, want                                                   counts
+		lost                                                           string
 	}{
 		"no secret":                        {env: "TF_VAR_v=setting"},
 		"a secret":                         {env: "TF_VAR_v=a:first-secret", before: counts{"v": 1}, want: counts{"v": 1}},
@@ -42,26 +42,31 @@ func TestRunsThatLackADeployedSecret(t *testing.T) {
 		"variables that leave no secret":   {env: "TF_VAR_marked=first-secret TF_VAR_passing=first-secret TF_VAR_undeclared=first-secret"},
 		"a variable that became sensitive": {env: "TF_VAR_marked=first-secret", before: counts{"marked": 1}},
 
-		"an empty variable":  {env: "TF_VAR_v=", before: counts{"v": 1}, lost: "v"},
-		"a removed variable": {before: counts{"gone": 1}, lost: "gone"},
-		"one of two secrets": {varFile: `v = [{password = "first-secret"}]`, before: counts{"v": 2}, want: counts{"v": 1}, lost: "v"},
+		"an empty variable":          {env: "TF_VAR_v=", before: counts{"v": 1}, lost: "v"},
+		"a run outside the workflow": {env: "TF_VAR_v=unredacted", before: counts{"v": 1}, want: counts{"v": 1}, lost: "v"},
+		"a removed variable":         {before: counts{"gone": 1}, lost: "gone"},
+		"one of two secrets":         {varFile: `v = [{password = "first-secret"}]`, before: counts{"v": 2}, want: counts{"v": 1}, lost: "v"},
 
-		"no count, and the same secretEnv":       {env: "TF_VAR_v=first-secret", spec: declared, uncounted: declared, want: counts{"v": 1}},
-		"no count, and less secretEnv":           {uncounted: declared, lost: "v"},
-		"no count, and no provider's token":      {uncounted: "secretEnv: {API_TOKEN: KEY}"},
-		"no count, and less for Terragrunt":      {spec: terragrunt, uncounted: "secretEnv: {MAIL: KEY}", lost: "MAIL"},
-		"no count, and an empty workflow secret": {workflow: "TF_VAR_v", want: counts{}, lost: "v"},
-		"no count, and a sensitive variable":     {workflow: "TF_VAR_marked", want: counts{}},
-		"no count, and a removed variable":       {workflow: "TF_VAR_former", want: counts{}, lost: "former"},
-		"no count, and another Unit's variable":  {workflow: "TF_VAR_other", want: counts{}},
-		"a workflow secret that is always empty": {workflow: "TF_VAR_v", before: counts{}, want: counts{}},
-		"a failed run may have had it":           {workflow: "TF_VAR_v", before: counts{}, dirty: true, want: counts{}, lost: "v"},
-		"secretEnv for a sensitive variable":     {env: "TF_VAR_marked=first-secret", spec: "secretEnv: {TF_VAR_marked: KEY}", want: counts{}},
+		"no count, and the same secretEnv":            {env: "TF_VAR_v=first-secret", spec: declared, uncounted: declared, want: counts{"v": 1}},
+		"no count, and less secretEnv":                {uncounted: declared, lost: "v"},
+		"no count, and no provider's token":           {uncounted: "secretEnv: {API_TOKEN: KEY}"},
+		"no count, and less for Terragrunt":           {spec: terragrunt, uncounted: "secretEnv: {MAIL: KEY}", lost: "MAIL"},
+		"no count, and an empty workflow secret":      {workflow: "TF_VAR_v", want: counts{}, lost: "v"},
+		"no count, and a sensitive variable":          {workflow: "TF_VAR_marked", want: counts{}},
+		"no count, and a removed variable":            {workflow: "TF_VAR_former", want: counts{}, lost: "former"},
+		"no count, and a line that left the workflow": {earlierWorkflow: "TF_VAR_former TF_VAR_other", lost: "former"},
+		"no count, and another Unit's variable":       {workflow: "TF_VAR_other", want: counts{}},
+		"a workflow secret that is always empty":      {workflow: "TF_VAR_v", before: counts{}, want: counts{}},
+		"a failed run may have had it":                {workflow: "TF_VAR_v", before: counts{}, dirty: true, want: counts{}, lost: "v"},
+		"secretEnv for a sensitive variable":          {env: "TF_VAR_marked=first-secret", spec: "secretEnv: {TF_VAR_marked: KEY}", want: counts{}},
 	} {
 		dir := t.TempDir()
 		gittest.Write(t, filepath.Join(dir, "main.tf"), module)
 		gittest.Write(t, filepath.Join(dir, "a.auto.tfvars"), test.varFile)
-		u := driver.Unit{Spec: decodeMapping(t, "{"+test.spec+"}"), WorkflowSecrets: strings.Fields(test.workflow), Checkout: driver.Checkout{Dir: dir}}
+		u := driver.Unit{Spec: decodeMapping(t, "{"+test.spec+"}"), Checkout: driver.Checkout{Dir: dir}}
+		if test.workflow != "" {
+			u.WorkflowSecrets = []string{test.workflow}
+		}
 		u.Commit = func() (fs.FS, error) {
 			if test.committed {
 				return os.DirFS(dir), nil
@@ -71,7 +76,7 @@ func TestRunsThatLackADeployedSecret(t *testing.T) {
 		u.Previous = driver.Previous{Dirty: test.dirty, Secrets: driver.SecretHistory{Counts: test.before,
 			Uncounted: func() []driver.EarlierRun {
 				earlier := func() (fs.FS, error) { return fstest.MapFS{"main.tf": {Data: []byte(`variable "former" {}`)}}, nil }
-				return []driver.EarlierRun{{Spec: decodeMapping(t, "{"+test.uncounted+"}"), Commit: earlier}}
+				return []driver.EarlierRun{{Spec: decodeMapping(t, "{"+test.uncounted+"}"), Commit: earlier, WorkflowSecrets: strings.Fields(test.earlierWorkflow)}}
 			}}}
 		env := strings.Fields(test.env)
 		c := &cli{options: &Options{Mask: driver.NewMasker("first-secret", "second-secret"), Env: env}, unit: u, spec: document.As[spec](u.Spec),
