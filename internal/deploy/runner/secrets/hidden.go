@@ -21,6 +21,8 @@ var (
 	collectionName = regexp.MustCompile(`(?i)(password|token|key|hook)s$`)
 	// publicValue matches an AWS account ID, an ARN and a public SSH key.
 	publicValue = regexp.MustCompile(`^\s*(\d{12}|arn:\S+|(ssh|ecdsa|sk)-\S+ AAAA.*)\s*$`)
+	// azureSubscription matches the account in the ID of a resource. Elsewhere, a UUID may be a token.
+	azureSubscription = regexp.MustCompile(`(?i)/subscriptions/[0-9a-f-]{36}`)
 	// assignedKey captures the key in a line of dotenv, INI or HCL.
 	assignedKey = regexp.MustCompile(`^\s*(?:export\s+)?"?([\w.-]+)"?\s*=`)
 )

@@ -23,6 +23,7 @@ func TestHiddenValuesInOutputs(t *testing.T) {
 		sshKey  = "ssh-ed25519 AAAAmadeup ops@example.test"
 		hook    = "https://hooks.example.test/services/" + key
 		dsn     = "https://0123456789madeup0123@errors.example.test/7"
+		uuid    = "01234567-89ab-cdef-0123-456789abcdef"
 		refused = "refused"
 		warned  = "warned"
 	)
@@ -57,6 +58,8 @@ func TestHiddenValuesInOutputs(t *testing.T) {
 
 		{masked: key, want: refused},
 		{masked: key, committed: key, want: warned},
+		{masked: uuid, output: "/subscriptions/" + uuid + "/resourceGroups/net", want: warned},
+		{masked: uuid, output: uuid, want: refused},
 		{masked: "210987654321", output: "arn:aws:iam::210987654321:role/a", want: warned},
 
 		{yaml: "password: " + key, want: refused},

@@ -107,6 +107,9 @@ func (s secret) matcher() func(string) bool {
 		if s.whole && text == s.value {
 			return true
 		}
+		if s.undeclared {
+			text = azureSubscription.ReplaceAllString(text, "")
+		}
 		return slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(text, form) })
 	}
 }
