@@ -101,7 +101,8 @@ func (m move) check(in *Input, earlier []move) (due bool, err error) {
 			"remove movedFrom, or give this Unit a name that is not in use")
 	case in.defines(from):
 		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, which is still among the documents", to, from),
-			"remove the earlier name from the documents, or remove movedFrom if this is a copy")
+			"remove the earlier name from the documents, or remove movedFrom if this is a copy; "+
+				"with --file, keep the documents of other environments in another directory")
 	case rival >= 0:
 		return false, m.errorAt(fmt.Sprintf("both %s and %s would take over %s", earlier[rival].to.Name(), to, from), "keep movedFrom in one of them")
 	case m.from.Kind != m.to.Kind():
