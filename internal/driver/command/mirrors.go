@@ -59,11 +59,14 @@ type mirrors struct {
 	names map[string]bool
 	// excluded are the patterns that those commands leave out.
 	excluded []string
+	// built are the directories in which a build tool runs before the last of them.
+	built []string
 }
 
 // mentions reports whether the script builds or excludes a path.
 func (m mirrors) mentions(name string) bool {
-	return m.names[path.Base(name)] || slices.ContainsFunc(m.excluded, func(pattern string) bool {
+	isBuilt := slices.ContainsFunc(m.built, func(dir string) bool { return dir == "." || strings.HasPrefix(name, dir+"/") })
+	return isBuilt || m.names[path.Base(name)] || slices.ContainsFunc(m.excluded, func(pattern string) bool {
 		return doublestar.MatchUnvalidated("**/"+strings.Trim(pattern, "/")+"/**", name)
 	})
 }
@@ -71,8 +74,10 @@ func (m mirrors) mentions(name string) bool {
 var (
 	// deletingCopy matches a command such as rsync --delete, aws s3 sync --delete, gsutil rsync -d or rclone sync.
 	deletingCopy = regexp.MustCompile(`(sync|mirror)\s(.*\s)?--del(ete[\w-]*)?(\s|\)|$)|\bgsutil\s.*rsync\s(.*\s)?-r?dr?\s|\brclone\s+sync\s`)
-	comment      = regexp.MustCompile(`(?m)(^|\s)#.*`)
-	shellLine    = regexp.MustCompile(`^#!.*sh\b`)
+	// building matches a command whose results only its own files name.
+	building  = regexp.MustCompile(`^\(?\s*(make\b|(npm|pnpm|yarn|bun)\s+(run\s+)?build)`)
+	comment   = regexp.MustCompile(`(?m)(^|\s)#.*`)
+	shellLine = regexp.MustCompile(`^#!.*sh\b`)
 	// plainScript joins continued lines, and gives the working directory one spelling.
 	plainScript = strings.NewReplacer("\\\n", " ", "${PWD}", ".", "$PWD", ".", "$(pwd)", ".")
 )
@@ -80,10 +85,14 @@ var (
 // readMirrors reads a script that runs in dir, the shell scripts that it names, and the lists of exclusions of its copies.
 func readMirrors(files fs.FS, dir, script string) mirrors {
 	var m mirrors
+	var built []string
 	read, named := map[string]bool{}, map[string]bool{}
 	var scan func(dir, text string)
 	scan = func(dir, text string) {
 		for _, c := range simpleCommands(dir, text) {
+			if building.MatchString(c.text) {
+				built = append(built, path.Clean(c.dir))
+			}
 			mentioned, operands := c.words, c.operands()
 			deletes := deletingCopy.MatchString(c.text) && len(operands) > 0
 			if deletes {
@@ -107,7 +116,7 @@ func readMirrors(files fs.FS, dir, script string) mirrors {
 				}
 			}
 			if deletes { // a later command, such as a restart, cannot build anything in time
-				m.names = maps.Clone(named)
+				m.names, m.built = maps.Clone(named), slices.Clone(built)
 			}
 		}
 	}

@@ -47,6 +47,9 @@ func TestScriptsThatWouldDeleteABuildResult(t *testing.T) {
 		"rsync -a --delete --exclude docs ./ host:www":                   true,
 		"rsync -a --delete --exclude public ./ host:www":                 false,
 		"rsync -a --delete --exclude-from=globs ./ host:www":             false,
+		"npm ci; rsync -a --delete ./ host:www; make":                    true,
+		"make && rsync -a --delete ./ host:www":                          false,
+		"npm run build; rsync -a --delete ./ host:www":                   false,
 		"sh loop.sh": false,
 	} {
 		m := readMirrors(files, "app", script)
