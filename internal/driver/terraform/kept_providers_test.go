@@ -164,7 +164,7 @@ func TestTerragruntProvidersAreKeptWithTheLockFileOfAnotherPlatform(t *testing.T
 		d := newDriver(t, func(o *terraform.Options) {
 			o.PluginCacheDir, o.Cache, o.Env = t.TempDir(), cache.Dir(kept), append(o.Env, mirror.env...)
 		})
-		if _, err := d.Reconcile(t.Context(), f.with(terragruntSpec)); err != nil || !strings.Contains(f.stateText(), "null_resource") {
+		if _, err := d.Reconcile(t.Context(), f.with("{backend: {}, terragrunt: {}, tool: opentofu}")); err != nil || !strings.Contains(f.stateText(), "null_resource") {
 			t.Fatalf("job %d: want the resource in the state, got %v:\n%s", job, err, f.Log)
 		}
 		if sent := mirror.sent.Swap(0); sent != want {
