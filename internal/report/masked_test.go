@@ -23,7 +23,7 @@ var plain = []string{
 	"Unit", "Units", "StoppedBy", "Service", "UID", "Token", "On", "Plane", "Holds.ID", "Holds.Scope", "Holds.Lift",
 	"Ref", "DesiredRef", "ObservedRef", "Revision", "Old", "New", "DesiredBefore", "DesiredRevision", "ObservedBefore", "ObservedRevision", "SourceRevision", "ReceiptRevision",
 	"Lineage.Source", "Lineage.Selected", "Lineage.SpecificationRevision", "Lineage.SourceHead",
-	"File", "Document", "SourceDir", "Pointer", "At", "Receipt", "Page", "Template",
+	"File", "Document", "SourceDir", "Pointer", "At", "Receipt", "Page", "Template", "OutdatedTemplate",
 	"Status.Name", "EnvironmentStatus.Name", "Flags", "Deployed.Time", "LastRun", "Undeployed.Branch", "Changes.Files", "Promotion.Held.Files",
 	"Promotion.Source", "Promotion.Unclean", "Approvals.Code", "Approvals.Whole",
 }

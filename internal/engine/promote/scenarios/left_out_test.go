@@ -69,7 +69,7 @@ func TestRolledBackServicesReturnOnlyWithAFix(t *testing.T) {
 			Name:      "a setting is no fix",
 			Given:     "lift-hold -e prod; set prod/shop spec.overrides.api.terraform.variables.size 2; release cron v2; deploy dev",
 			LeavesOut: ship,
-			Says:      "shop is left out: it would get the release that prod rolled back on…UTC: errors; to promote it anyway, select the service",
+			Says:      "shop is left out: it would get the release that prod rolled back on…UTC: errors to promote it anyway, select the service",
 			Allows: `omits RETURNS; live prod/cron v2; live prod/shop/api v1; live prod/web v1 image=i1 input=v1
 promote -e prod --lift-hold --dry; stderr ¶RETURNS for net, shop/api…web`,
 		}, {

@@ -212,7 +212,7 @@ func TestAdviceToPromoteAnyway(t *testing.T) {
 			Given: `release orders v2; deploy dev; ship; rollback -e prod --to previous --unit orders --reason bad --converge --yes
 				lift-hold -e prod`,
 			LeavesOut: ship,
-			Says:      ": bad; " + advice,
+			Says:      ": bad " + advice,
 			Allows:    follow + "v2 input=v1",
 		}},
 	}.Run(t)

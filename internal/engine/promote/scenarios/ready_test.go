@@ -21,7 +21,7 @@ func TestServiceIsNotReady(t *testing.T) {
 			Name:      "it waits for an approval in the source",
 			Given:     "var dev/cron disk 1; set dev spec.policy.destroy approve; deploy dev; unset dev/cron spec.terraform.variables.disk; release cron v2; push; ! converge -e dev --yes",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "cron is blocked in dev; approve its deployment there first",
+			Says:      "cron is blocked in dev approve its deployment there first",
 			Allows:    "live prod/cron v1; ! converge -e dev --yes; deploy dev --approve ${code}; roll-out; live prod/cron v2",
 		}, {
 			Name:    "it is named and has not run in the source",
@@ -45,19 +45,19 @@ func TestServiceIsNotReady(t *testing.T) {
 			Name:      "the source runs an unmerged commit",
 			Given:     "checkout topic main; release cron trial; deploy dev; checkout main",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "dev runs commits that main lacks: …; merge them into main first; to promote it anyway, select the service by name",
+			Says:      "dev runs commits that main lacks: … merge them into main first to promote it anyway, select the service by name",
 			Allows:    "live prod/cron v1; live prod/app v2; checkout main topic; push; roll-out; live prod/cron trial",
 		}, {
 			Name:      "it would lose a hotfix",
 			Given:     "hotfix app",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "app would lose commits that dev does not run: …; to keep them, merge them into main, and promote again once dev runs them; to promote it anyway",
+			Says:      "app would lose commits that dev does not run: … to keep them, merge them into main, and promote again once dev runs them to promote it anyway",
 			Allows:    "live prod/app fixed; roll-out --unit app; live prod/app v2",
 		}, {
 			Name:      "it would lose a hotfix that is merged, but not deployed in the source",
 			Given:     "hotfix app; release app fixed; push",
 			LeavesOut: "promote -e prod --converge --yes",
-			Says:      "app would lose commits that dev does not run: …; to keep them, promote again once dev runs them; to promote it anyway",
+			Says:      "app would lose commits that dev does not run: … to keep them, promote again once dev runs them to promote it anyway",
 			Allows:    "deploy dev; promote -e prod --converge --yes; omits left out; live prod/app fixed",
 		}, {
 			Name:      "it is held",

@@ -167,7 +167,7 @@ func TestRecoveryWithoutLeases(t *testing.T) {
 			Given:   "lose-state app",
 			Refuses: endedRuns + " --unit app --confirm-stopped",
 			Says:    "the Project has no lease branch (spec.effectLease), so no run can lock Unit app",
-			Then:    reapply + "; stderr needs state recovery; ran none",
+			Then:    "! " + reapply + "; stderr needs state recovery; ran none",
 			Allows:  endedRuns + " --unit app --confirm-dealt-with; " + free,
 		}, {
 			Name:    "a lease by its token",
