@@ -123,6 +123,7 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 		// These neither publish nor open a driver session.
 		"CheckCandidate": nil, "EnvironmentBehind": nil, "EditedSince": nil, "Releases": nil, "ResolveDesired": nil, "RollbackTargets": nil, "Shards": nil,
 		"Changelog": nil, "OfferCancellations": nil, "Close": nil, "Complete": nil, "Redact": nil, "Init": nil, "CreateWorkflow": nil, "SourceCommit": nil,
+		"UnfinishedByThisRun": nil,
 	}
 }
 
