@@ -21,8 +21,8 @@ type carrier uint64
 
 const (
 	bySecretEnv carrier = iota
-	// byName is a variable of the job whose name suggests a secret.
-	byName
+	// This one is a variable of the job whose name suggests a secret.
+	_
 	// byWorkflow is one that only the workflow shows to be a secret. The forge masks it in the job that has it.
 	byWorkflow
 	carriers

@@ -50,7 +50,7 @@ func (a SourceAddress) Download() SourceAddress {
 // At returns the address of a commit of the same Git repository. It has no depth, because a shallow clone needs a branch or a tag.
 func (a SourceAddress) At(commit string) SourceAddress {
 	others := slices.DeleteFunc(slices.Clone(a.Parameters), func(p string) bool { return isParameter(p, "ref", "depth") })
-	a.Parameters = append(others, "ref="+commit)
+	a.Parameters = slices.Concat(others, []string{"ref=" + commit})
 	return a
 }
 

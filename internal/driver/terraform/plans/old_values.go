@@ -10,8 +10,8 @@ const (
 	hiddenValue = "***"
 	// quotedText is a string as the tool prints it.
 	quotedText = `"(?:[^"\\]|\\.)*"`
-	// secretLiteral is a value that may be a secret: a string that is not empty, or a number that is long enough to be redacted.
-	secretLiteral = `"(?:[^"\\]|\\.)+"|\d{6,}`
+	// longLiteral is a value that may be a secret: a string that is not empty, or a number that is long enough to be redacted.
+	longLiteral = `"(?:[^"\\]|\\.)+"|\d{6,}`
 	// splitLine is a length that only the parts of a split line reach with an open string; see driver.NewLines.
 	splitLine = 1 << 10
 )
@@ -20,8 +20,8 @@ var (
 	// changeLine captures the indentation with the symbol, the symbol alone, and the name of an attribute or key. The value follows.
 	changeLine = regexp.MustCompile(`^( *(?:([-+~.]|-/\+|\+/-|<=) )?)((?:` + quotedText + `|[^\s"]+) += )?`)
 	// leftValue matches the value at the start of a text, and rightValue the one after its last arrow.
-	leftValue  = regexp.MustCompile(`^(?:` + secretLiteral + `)`)
-	rightValue = regexp.MustCompile(` -> (?:` + secretLiteral + `),?(?: # forces replacement)?$`)
+	leftValue  = regexp.MustCompile(`^(?:` + longLiteral + `)`)
+	rightValue = regexp.MustCompile(` -> (?:` + longLiteral + `),?(?: # forces replacement)?$`)
 	// closedStrings matches a line in which every string ends.
 	closedStrings = regexp.MustCompile(`^(?:[^"]|` + quotedText + `)*$`)
 	heredocStart  = regexp.MustCompile(`(^| -> )<<-EOT(?: # forces replacement)?$`)
