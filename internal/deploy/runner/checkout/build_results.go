@@ -28,8 +28,8 @@ func (c *Checkout) lackedBuildResults(ctx context.Context, root string) (results
 	for _, file := range w.lacking(candidates) {
 		name := path.Base(file.Path)
 		isLocal := localState.MatchString(name) && !slices.Contains(shippedState, name)
-		isBundle := slices.Contains([]string{".js", ".css"}, path.Ext(name))
-		if (file.Dir || isBundle) && !isLocal && file.Ignored() {
+		mayBeBuilt := file.Dir || slices.Contains([]string{".js", ".css"}, path.Ext(name))
+		if mayBeBuilt && !isLocal && file.Ignored() {
 			results = append(results, file.Path)
 		}
 	}

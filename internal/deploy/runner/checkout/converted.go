@@ -39,9 +39,11 @@ func (c *Checkout) checkConverted(w worktree) error {
 				continue
 			}
 			// A script at the root has the files of all teams as inputs, so it must name the file. Otherwise refuseConvertedReads decides.
-			newToScript := c.isNew != nil && (c.inputs.dir != "." || named()[file.Path]) && c.isNew(file.Path)
+			isOwn := func() bool { return c.inputs.dir != "." || named()[file.Path] }
+			newToScript := c.isNew != nil && isOwn() && c.isNew(file.Path)
+			isNeeded := func() bool { return read || newToScript || c.needs(file) == driver.Required }
 			switch {
-			case filtered && (read || newToScript || c.needs(file) == driver.Required):
+			case filtered && isNeeded():
 				required = append(required, c.filters.describe(file.Path))
 			case !filtered, c.needs(file) == driver.Optional:
 				optional = append(optional, c.filters.describe(file.Path))
@@ -64,7 +66,9 @@ func (c *Checkout) checkConverted(w worktree) error {
 // refuseConvertedReads implements driver.Checkout.CheckScript. It returns an error if a deployment's script has read the committed content
 // of a converted file that is new to it. That covers the files which checkConverted cannot attribute to the Unit beforehand.
 func (c *Checkout) refuseConvertedReads(ctx context.Context) error {
-	if c.isNew == nil || !c.call.Applies || c.call.Warn == nil || c.sources.Root == "" {
+	deploysScript := c.isNew != nil && c.call.Applies
+	checksWorktree := c.call.Warn != nil && c.sources.Root != ""
+	if !deploysScript || !checksWorktree {
 		return nil
 	}
 	seen := c.observed()
@@ -80,7 +84,8 @@ func (c *Checkout) refuseConvertedReads(ctx context.Context) error {
 		if !isInput || c.filters.of(name) == "" {
 			continue
 		}
-		newlyRead := outside[name] && !inWhole(name) && c.call.Reads != nil && c.call.Reads[name] == ""
+		wasUnread := c.call.Reads != nil && c.call.Reads[name] == ""
+		newlyRead := outside[name] && !inWhole(name) && wasUnread
 		committed, _ := c.index.Entry(name)
 		if _, differs := w.converted(committed); differs && (newlyRead || c.isNew(name)) {
 			refused = append(refused, c.filters.describe(name))
