@@ -14,8 +14,8 @@ type Ownership struct {
 	Inherited []Inventory
 	// Peers are the environment's other Units of the same kind, and new Units whose kind is not known yet.
 	Peers []Peer
-	// Deleted reports whether the environment has a tombstone for a Unit of this kind and qualified name.
-	Deleted func(name string) bool
+	// Deleted reports whether the environment has a tombstone for a Unit of a kind and qualified name.
+	Deleted func(kind, name string) bool
 	// Pending are Units of any kind whose effects are still to come: new ones that wait and, in a plan, Upstream.Pending.
 	Pending []string
 }

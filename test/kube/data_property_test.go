@@ -82,7 +82,6 @@ func newWarehouse(t *testing.T, seed int) *warehouse {
 	w.store.namespace += "-store"
 	w.releaseClaims()
 	w.store.releaseClaims()
-	w.setPolicy("adoption: allow") // objects that outlive a change of kind would need a second approval
 	w.units = map[string]string{"app": pick(w, layouts), "db": pick(w, layouts)}
 	for _, kind := range []string{claimKind, claimKind, "Secret", "Secret", "StatefulSet"} {
 		w.items = append(w.items, &item{kind: kind, name: w.newName("data"), unit: w.anyUnit(), size: 2})

@@ -90,7 +90,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (result driver.Ownershi
 		return result, err
 	}
 	self := t.Unit
-	result.Deleted = func(name string) bool { return len(state.Desired.FinalizedUIDs(self.Kind, name)) > 0 }
+	result.Deleted = func(kind, name string) bool { return len(state.Desired.FinalizedUIDs(kind, name)) > 0 }
 	if result.Inventory, err = w.inventories.Read(records, self, t.predecessors()); err != nil {
 		return result, err
 	}

@@ -2,7 +2,6 @@ package helm
 
 import (
 	"context"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -42,13 +41,9 @@ func (o *operation) findForeign(ctx context.Context, in *intent) ([]manifest.ID,
 		return nil, nil
 	}
 	if !o.takesRelease(o.unit) {
-		return o.deployers.Foreign(in.newlyTaken())
+		return o.deployers.Foreign(ctx, in.newlyTaken())
 	}
-	running := in.running
-	if len(o.history) == 0 && slices.ContainsFunc(running, o.spec.owns) && o.wasUninstalled(ctx) {
-		running = slices.DeleteFunc(slices.Clone(running), o.spec.owns)
-	}
-	return o.deployers.Foreign(running)
+	return o.deployers.Foreign(ctx, in.running)
 }
 
 // newlyTaken returns the live objects that are new to the release. It leaves out the takeovers, which need an approval anyway.
@@ -60,16 +55,6 @@ func (in *intent) newlyTaken() (taken []*unstructured.Unstructured) {
 		}
 	}
 	return taken
-}
-
-// wasUninstalled reports whether the environment had a Unit of this name before. Its release may have left objects with the resource
-// policy keep, but no record.
-func (o *operation) wasUninstalled(ctx context.Context) bool {
-	if o.unit.Ownership == nil {
-		return false
-	}
-	ownership, err := o.unit.Ownership(ctx)
-	return err == nil && ownership.Deleted != nil && ownership.Deleted(o.unit.QualifiedName)
 }
 
 // reviewAdoption is review for a deployment that expects an application or has found foreign objects. Its cluster exists, so even an

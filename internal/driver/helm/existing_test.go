@@ -53,7 +53,7 @@ func TestAdoptionGuard(t *testing.T) {
 		"an upgrade beside a release": {given: given(installedByHand(bOne, "releaseName: old"), deployed(aOne, "")), chart: aTwo, want: []string{"!WARN"}},
 		"left by an unknown release":  {given: leftBehind, chart: aOne, unit: policy, want: []string{"adoption: [ConfigMap shop/a]"}},
 		"left by a deleted Unit of the same name": {given: leftBehind, chart: aOne,
-			unit: with(reviewingAdoption, owning(driver.Ownership{Deleted: func(name string) bool { return name == "app" }})), want: []string{none}},
+			unit: with(reviewingAdoption, owning(driver.Ownership{Deleted: func(kind, name string) bool { return kind == Kind && name == "app" }})), want: []string{none}},
 		"marked, without the cluster": {given: given(unreachable), chart: aOne, unit: with(marked), want: []string{"incomparable", "a: import"}},
 		"marked, and unreadable": {given: given(failing("get ConfigMap", kubetest.ErrDenied)), chart: aOne, unit: with(marked),
 			want: []string{"incomparable", "inexact: its credentials cannot read"}},

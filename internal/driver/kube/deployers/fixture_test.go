@@ -18,6 +18,8 @@ type fixture struct {
 	t                      *testing.T
 	name                   string
 	neighbors, unpublished []driver.Neighbor
+	// tombstone is the kind and the name of a deleted Unit.
+	tombstone string
 }
 
 func newFixture(t *testing.T, given func(*fixture)) *fixture {
@@ -35,6 +37,9 @@ func (f *fixture) finder() *deployers.Finder {
 		f.t.Fatal(err)
 	}
 	u := driver.Unit{Environment: "dev", QualifiedName: f.name}
+	u.Ownership = func(context.Context) (driver.Ownership, error) {
+		return driver.Ownership{Deleted: func(kind, name string) bool { return kind+" "+name == f.tombstone }}, nil
+	}
 	if f.neighbors != nil {
 		u.Neighbors = func() []driver.Neighbor { return f.neighbors }
 	}

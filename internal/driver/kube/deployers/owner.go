@@ -2,6 +2,7 @@ package deployers
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -73,20 +74,41 @@ func (f *Finder) unitOf(r Release) driver.Neighbor {
 }
 
 // Foreign returns those of some live objects that another tool has written.
-func (f *Finder) Foreign(objects []*unstructured.Unstructured) (found []manifest.ID, _ error) {
+//
+// An uninstallation removes the records that show who has deployed a release, but may keep some of its objects. So an object that its
+// release no longer has is not foreign if a HelmRelease of this Unit's name was deleted, as in a change of kind.
+func (f *Finder) Foreign(ctx context.Context, objects []*unstructured.Unstructured) (found []manifest.ID, _ error) {
+	var abandoned []manifest.ID
 	for _, live := range objects {
 		if !mayBeForeign(live) {
 			continue
 		}
-		owner, err := f.OwnerOf(live)
-		if err != nil {
+		switch owner, err := f.OwnerOf(live); {
+		case err != nil:
 			return nil, err
-		}
-		if !owner.Ours {
+		case owner.Ours:
+		case owner.Name != "" && !owner.Current:
+			abandoned = append(abandoned, manifest.IDOf(live))
+		default:
 			found = append(found, manifest.IDOf(live))
 		}
 	}
-	return found, nil
+	if len(abandoned) == 0 {
+		return found, nil
+	}
+	if follows, err := f.followsRelease(ctx); follows || err != nil {
+		return found, err
+	}
+	return append(found, abandoned...), nil
+}
+
+// followsRelease reports whether the environment has the tombstone of a HelmRelease with this Unit's name.
+func (f *Finder) followsRelease(ctx context.Context) (bool, error) {
+	if f.unit.Ownership == nil {
+		return false, nil
+	}
+	ownership, err := f.unit.Ownership(ctx)
+	return ownership.Deleted != nil && ownership.Deleted(ReleaseKind, f.unit.QualifiedName), err
 }
 
 // mayBeForeign reports whether an object itself leaves open that it is part of another tool's application. Namespaces and CRDs are shared,

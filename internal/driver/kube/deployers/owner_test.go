@@ -77,7 +77,7 @@ func TestFindsForeign(t *testing.T) {
 	})
 	finder := f.finder()
 	for live, want := range map[string]bool{settings: true, annotated("first"): true, annotated("ours"): false, object("Namespace", "shop"): false} {
-		if got, err := finder.Foreign([]*unstructured.Unstructured{f.live(live)}); (len(got) == 1) != want || err != nil {
+		if got, err := finder.Foreign(t.Context(), []*unstructured.Unstructured{f.live(live)}); (len(got) == 1) != want || err != nil {
 			t.Errorf("%s: want foreign %t, got %v (%v)", live, want, got, err)
 		}
 	}
@@ -86,8 +86,29 @@ func TestFindsForeign(t *testing.T) {
 	if _, err := finder.OwnerOf(f.live(annotated("first"))); err != nil {
 		t.Errorf("want the cached records, got %v", err)
 	}
-	if _, err := finder.Foreign([]*unstructured.Unstructured{f.live(annotated("second"))}); err == nil {
+	if _, err := finder.Foreign(t.Context(), []*unstructured.Unstructured{f.live(annotated("second"))}); err == nil {
 		t.Error("want the error of the request")
+	}
+}
+
+func TestObjectsThatADeletedReleaseHasLeft(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		live, tombstone string
+		foreign         bool
+	}{
+		"after a change of kind":      {annotated("gone"), "HelmRelease app", false},
+		"without a tombstone":         {annotated("gone"), "", true},
+		"after another Unit":          {annotated("gone"), "HelmRelease db", true},
+		"after another kind":          {annotated("gone"), "KubernetesManifests app", true},
+		"of an installed release":     {annotated("installed"), "HelmRelease app", true},
+		"an object without a release": {settings, "HelmRelease app", true},
+	} {
+		f := newFixture(t, func(f *fixture) { f.release("installed", "deployed", "", settings) })
+		f.tombstone = c.tombstone
+		if got, err := f.finder().Foreign(t.Context(), []*unstructured.Unstructured{f.live(c.live)}); (len(got) == 1) != c.foreign || err != nil {
+			t.Errorf("%s: want foreign %t, got %v (%v)", name, c.foreign, got, err)
+		}
 	}
 }
 

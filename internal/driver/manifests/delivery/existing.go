@@ -44,10 +44,10 @@ func (d *Delivery) survey(ctx context.Context, set *changeSet) (found findings, 
 	case d.unit.Existing.Marked || found.release != "":
 		found.adopts = true
 	case d.unit.Previous.Result == nil:
-		found.foreign, err = d.peers.deployers.Foreign(running)
+		found.foreign, err = d.peers.deployers.Foreign(ctx, running)
 		found.adopts = len(found.foreign) > 0
 	default:
-		found.foreign, err = d.peers.deployers.Foreign(d.newlyTaken(set, found.takeovers))
+		found.foreign, err = d.peers.deployers.Foreign(ctx, d.newlyTaken(set, found.takeovers))
 	}
 	return found, err
 }

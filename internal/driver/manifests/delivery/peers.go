@@ -175,7 +175,7 @@ func (ps *peers) retired(manager string) bool {
 		return p.Deleting
 	}
 	name, ours := strings.CutPrefix(manager, managed.UnitManager(ps.unit.Environment, ""))
-	return ours && ps.ownership.Deleted != nil && ps.ownership.Deleted(name)
+	return ours && ps.ownership.Deleted != nil && ps.ownership.Deleted(ps.unit.Kind, name)
 }
 
 func (ps *peers) byManager(manager string) *peer {

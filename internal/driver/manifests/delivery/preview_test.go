@@ -249,7 +249,7 @@ func TestAdoption(t *testing.T) {
 		"from kubectl":                    adopts("kubectl", nil),
 		"from a peer that has dropped it": adopts("gitopsctr-dev-db", func(f *fixture) { f.peer("db", "", "") }),
 		"from a peer that is deleted":     adopts("gitopsctr-dev-db", func(f *fixture) { f.peer("db", a, "").Deleting = true }),
-		"from a Unit that is gone":        adopts("gitopsctr-dev-db", func(f *fixture) { f.ownership.Deleted = func(name string) bool { return name == "db" } }),
+		"from a Unit that is gone":        adopts("gitopsctr-dev-db", func(f *fixture) { f.ownership.Deleted = func(_, name string) bool { return name == "db" } }),
 		"not from a peer that has it":     shares(func(f *fixture) { f.peer("db", both, "") }),
 		"not from an unknown Unit":        shares(func(*fixture) {}),
 		"not from a later kubectl":        {deployed: a, given: func(f *fixture) { f.Apply("kubectl", both) }, next: a, then: wantKeys(2)},
