@@ -82,7 +82,16 @@ type Neighbor struct {
 	// Declares returns the objects of that document, or none if the Unit cannot declare the object with the ID. It may call the Unit's
 	// driver, so use it only before a deletion or a refusal.
 	Declares func(ctx context.Context, id string) (Inventory, error)
+	// Mentions reports whether that document or one of the Unit's files has a name as a whole word. It is nil for AnyUnit.
+	Mentions func(ctx context.Context, name string) bool
 }
+
+// A RenderingError is the error of Adopter.Declares for a Unit that cannot be rendered until it is corrected. Other errors, such as a
+// missing login or a value that is not known yet, do not show that the Unit is broken.
+type RenderingError struct{ Err error }
+
+func (e *RenderingError) Error() string { return e.Err.Error() }
+func (e *RenderingError) Unwrap() error { return e.Err }
 
 // AnyUnit stands for the unknown names of Units.
 const AnyUnit = "*"
@@ -98,4 +107,6 @@ const (
 	NeighborWaiting
 	// NeighborUnpublished has its document only in Git, for example because it is on hold. Its spec is like that of NeighborWaiting.
 	NeighborUnpublished
+	// NeighborEarlier has, in place of its next document, the one in the commit that a rollback returns to.
+	NeighborEarlier
 )

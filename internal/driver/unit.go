@@ -91,6 +91,9 @@ type Unit struct {
 	// Unpublished, if set, returns a Neighbor for each such Unit whose document in Git is not on the desired branch. It reads all
 	// documents of the environment, so use it only before a deletion.
 	Unpublished func() []Neighbor
+	// Earlier, if set, returns such Units as they were in the commit that the Unit's rollback returns to, if they have changed since. It
+	// reads that commit, so use it only before a deletion.
+	Earlier func() []Neighbor
 	// Claim, if set, must be called before any change. It fails if another Unit has the same claim.
 	Claim func(Claim) error
 	// CheckOutputs, if set, refuses outputs that would commit a secret. The controller checks them after the call, so a driver needs it

@@ -87,6 +87,55 @@ func TestRollbackOfAMove(t *testing.T) {
 	})
 }
 
+// The receiver is rolled back first, and alone. The object comes from a Unit of the other kind.
+func TestRollbackOfOnlyTheReceiver(t *testing.T) {
+	for giver, receiver := range map[string]string{releaseKind: manifestsKind, manifestsKind: releaseKind} {
+		t.Run(receiver, func(t *testing.T) {
+			r := newRepository(t)
+			r.unitOfKind(giver, "app", configMap("data", "x: one"), "")
+			r.unitOfKind(receiver, "db", "", adopting(receiver))
+			r.deployAuthored(0)
+			before, uid := r.desiredRevision(), r.uids(configMaps)["data"]
+			r.unitOfKind(giver, "app", "", "")
+			r.unitOfKind(receiver, "db", configMap("data", "x: bad")+configMap("new", ""), adopting(receiver))
+			r.deployAuthored(0)
+
+			rollback := []string{"rollback", "--environment", "dev", "--to-desired-revision", before, "--reason", "broken"}
+			r.contains(r.run(0, append(rollback, "--unit", "db", "--plan")...), "# ConfigMap NS/data: move (it stays, since it has moved here from Unit app")
+			r.contains(r.run(0, append(rollback, "--unit", "db", "--converge", "--yes")...), "from Unit app; to restore it, roll that Unit back too")
+			r.wantOnly(configMaps, "app", "data", "db")
+			r.run(0, append(rollback, "--unit", "app", "--converge", "--yes")...)
+			r.wantSame("data", uid)
+			r.contains(r.value("data", "x"), "one")
+		})
+	}
+}
+
+func TestMoveToAUnitThatCannotBeRendered(t *testing.T) {
+	for giver, receiver := range map[string]string{releaseKind: manifestsKind, manifestsKind: releaseKind} {
+		t.Run(receiver, func(t *testing.T) {
+			const mistake = "{{ .Values.imgae.tag }}: [\n"
+			r := newRepository(t)
+			r.unitOfKind(giver, "app", configMap("cart", "x: one")+configMap("old", ""), "")
+			r.deployAuthored(0)
+			uid := r.uids(configMaps)["cart"]
+
+			r.unitOfKind(giver, "app", configMap("cart", "x: one"), "")
+			r.unitOfKind(receiver, "db", configMap("cart", "x: old.example.test, z: very-old")+mistake, adopting(receiver))
+			r.deployAuthored(1)
+			r.wantOnly(configMaps, "app", "cart")
+
+			r.unitOfKind(giver, "app", "", "")
+			r.contains(r.deployAuthored(1), "delete ConfigMap NS/cart: it may have moved to Unit db, which cannot be rendered")
+			r.wantSame("cart", uid)
+			r.unitOfKind(receiver, "db", configMap("cart", "x: two"), adopting(receiver))
+			r.deployAuthored(0)
+			r.wantSame("cart", uid)
+			r.contains(r.value("cart", "x"), "two")
+		})
+	}
+}
+
 func TestManifestsLeaveAdoptedObjects(t *testing.T) {
 	forEachKind(t, func(_ *testing.T, s *subject) {
 		app, old, data := configMap("app", ""), configMap("old", ""), configMap("data", "x: one")

@@ -135,6 +135,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(*report.Expl
 	if action != report.Verify {
 		u.Neighbors = sync.OnceValue(neighbors{session: w, task: t}.list)
 		u.Unpublished = sync.OnceValue(func() []driver.Neighbor { return neighbors{session: w, task: t}.unpublished(ctx) })
+		u.Earlier = sync.OnceValue(func() []driver.Neighbor { return neighbors{session: w, task: t}.earlier(ctx) })
 	}
 	if action != report.Verify && src != nil {
 		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t, c) }

@@ -92,11 +92,7 @@ func (a neighbors) counts(d *desired.Declaration, found UnpublishedDocuments) bo
 
 // isListed reports whether list has the same document, as it usually has for a Unit that waits.
 func (a neighbors) isListed(n driver.Neighbor) bool {
-	if a.task.view.State.Blocks[n.Name] == "" {
-		return false
-	}
-	next, _ := a.nextDocument(n.Name)
-	return next != nil && document.Equal(next.Spec, n.Spec)
+	return a.task.view.State.Blocks[n.Name] != "" && a.isNext(n.Name, n.Spec)
 }
 
 // wasDeleted reports whether a Unit that the view lacks has been deleted. In a plan, that includes the earlier steps of the plan.
@@ -117,8 +113,8 @@ func (a neighbors) fromDocument(adopter driver.Adopter, d *desired.Declaration, 
 		}
 		return nil
 	})
-	u := draft(d.Name(), d.Kind(), spec, current, cmp.Or(d.SourceRevision(), found.Commit))
-	n := driver.Neighbor{Name: u.Name, Kind: u.Kind, Spec: u.Spec, State: driver.NeighborUnpublished, Declares: a.declaresOf(adopter, u)}
+	u, guessed := draft(d.Name(), d.Kind(), spec, current, cmp.Or(d.SourceRevision(), found.Commit))
+	n := a.neighbor(adopter, neighborDocument{Unit: u, state: driver.NeighborUnpublished, guessed: guessed})
 	if err := a.checkTrusted(u, current); err != nil {
 		n.Declares = failing(err)
 	}

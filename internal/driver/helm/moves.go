@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
@@ -92,19 +93,27 @@ func (c *comparer) compareRemoval(ctx context.Context, e *effect) error {
 	if e.Action != diff.Destroy {
 		return nil
 	}
-	heir, err := c.neighbors.heir(e.ID, c.rolledBack && c.intent.step != uninstall)
+	reason, err := c.reasonToKeep(ctx, e)
 	if err != nil {
 		return err
 	}
-	if heir != nil {
-		e.leave("it is also part of " + heir.String())
-	} else if reason := c.deployers.ReasonToKeep(ctx, e.live, c.deployers.Neighbors(), c.out.Warn); reason != "" {
+	if reason != "" {
 		e.leave(reason)
-	}
-	if e.left {
 		c.out.WarnAll(c.deployers.IdleHeirWarnings(ctx, e.live)...)
 	}
 	return nil
+}
+
+// reasonToKeep returns why an object of the release must stay for another release or Unit, or "".
+func (c *comparer) reasonToKeep(ctx context.Context, e *effect) (string, error) {
+	heir, err := c.neighbors.heir(e.ID, c.rolledBack && c.intent.step != uninstall)
+	if err != nil {
+		return "", err
+	}
+	if heir != nil {
+		return "it is also part of " + heir.String(), nil
+	}
+	return c.deployers.ReasonToKeep(ctx, e.live, c.deployers.Neighbors(), c.out.Warn)
 }
 
 // leave records that the object stays in the cluster and passes to another owner.
@@ -132,10 +141,11 @@ func (o *operation) declares(ctx context.Context) (driver.Inventory, error) {
 	}
 	in, err := o.decide(ctx)
 	if err != nil {
-		return driver.Inventory{}, err
+		return driver.Inventory{}, renderingError(err, !anyBelow(o.unit.Guessed, "/chart"))
 	}
 	if err := o.findObjects(ctx, in); err != nil {
-		return driver.Inventory{}, err
+		readsCluster := in.chart != nil && in.readsCluster()
+		return driver.Inventory{}, renderingError(err, chart.Failure(err.Error()).IsCertain(o.unit.Spec, "/values", o.unit.Guessed, readsCluster))
 	}
 	inventory := driver.Inventory{Location: string(o.identity)}
 	for _, obj := range in.rendering.objects {
@@ -147,4 +157,12 @@ func (o *operation) declares(ctx context.Context) (driver.Inventory, error) {
 		}
 	}
 	return inventory, nil
+}
+
+// renderingError marks an error as a driver.RenderingError if it is certain to recur.
+func renderingError(err error, isCertain bool) error {
+	if isCertain {
+		return &driver.RenderingError{Err: err}
+	}
+	return err
 }

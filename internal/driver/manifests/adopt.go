@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
@@ -52,7 +53,7 @@ func (d *Driver) Declares(ctx context.Context, u driver.Unit) (driver.Inventory,
 	if u.Payload == nil {
 		payload, err := d.Materialize(ctx, driver.Rendering{Spec: u.Spec, SourceDir: u.Checkout.Dir, Env: u.Env, TempDir: u.TempDir, Log: u.Log})
 		if err != nil {
-			return driver.Inventory{}, err
+			return driver.Inventory{}, renderingError(u, err)
 		}
 		u.Payload = payload.Files
 	}
@@ -60,6 +61,14 @@ func (d *Driver) Declares(ctx context.Context, u driver.Unit) (driver.Inventory,
 		return declaredAnywhere(u.Payload)
 	}
 	return deliver(ctx, d, u, (*delivery.Delivery).Declares)
+}
+
+// renderingError marks the failure to render a Unit as a driver.RenderingError, unless the real values of its references may end it.
+func renderingError(u driver.Unit, err error) error {
+	if config.Decode(u.Spec).Plain() || chart.Failure(err.Error()).IsCertain(u.Spec, "/materialize/values", u.Guessed, false) {
+		return &driver.RenderingError{Err: err}
+	}
+	return err
 }
 
 // declaredAnywhere lists the objects of an external delivery, whose cluster and default namespace are unknown.

@@ -1,46 +1,71 @@
 package deployers
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"path"
 	"slices"
 
 	status "helm.sh/helm/v4/pkg/release/common"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // ReasonToKeep returns why the Unit must not delete a live object, or "". The reason is that another Unit declares it or, for a
-// Namespace or CRD, an object in it. It asks the given neighbors, and all Units whose documents in Git are not published yet.
+// Namespace or CRD, an object in it. It asks the given neighbors, and all Units whose documents in Git are not published yet. A rollback
+// also asks the Units of the commit that it returns to.
 //
 // A Unit whose objects are unknown causes a warning, so that one broken chart does not stop the other Units. If it is in the same
-// Stack, or like this Unit in none, it also keeps an object that holds data.
+// Stack, or like this Unit in none, it also keeps an object that holds data. If nothing keeps an object that may have moved to a Unit
+// which cannot be rendered, the result is an error. A release that left the object instead would never delete it.
 func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructured, neighbors []driver.Neighbor,
-	warn func(format string, args ...any)) (reason string) {
+	warn func(format string, args ...any)) (reason string, refusal error) {
 	id := manifest.IDOf(live)
 	isInside := func(key manifest.Key) bool { return manifest.Contains(live, key) }
-	if f.unit.Unpublished != nil {
-		neighbors = slices.Concat(neighbors, f.unit.Unpublished())
-	}
-	for _, n := range neighbors {
+	for _, n := range slices.Concat(neighbors, listed(f.unit.Unpublished), listed(f.unit.Earlier)) {
 		declared, err := f.declaredBy(ctx, n, id)
+		has, hasInside := slices.Contains(declared, id.Key()), slices.ContainsFunc(declared, isInside)
 		switch {
-		case slices.Contains(declared, id.Key()):
-			return f.describe(n) + " declares it"
-		case slices.ContainsFunc(declared, isInside):
-			return "deleting it would delete objects that " + f.describe(n) + " declares"
+		case n.State == driver.NeighborEarlier && (has || hasInside):
+			warn("%s stays as it is, because it has moved here from %s; to restore it, roll that Unit back too", id, f.describe(n))
+			return "it has moved here from " + f.describe(n), nil
+		case has:
+			return f.describe(n) + " declares it", nil
+		case hasInside:
+			return "deleting it would delete objects that " + f.describe(n) + " declares", nil
 		case err == nil:
+			continue
+		case manifest.HoldsData(live) && path.Dir(n.Name) == path.Dir(f.unit.QualifiedName):
+			reason = "it holds data, and " + f.describe(n) + " may declare it"
+		case errors.As(err, new(*driver.RenderingError)) && !f.unit.Mode.RolledBack && f.mayReceive(ctx, n, id):
+			refusal = &driver.Error{Op: "delete " + id.String(), Fix: "correct that Unit first",
+				Detail: "it may have moved to " + f.describe(n) + ", which cannot be rendered: " + err.Error()}
 			continue
 		}
 		warn("could not check whether %s declares %s: %v", f.describe(n), id, err)
-		if manifest.HoldsData(live) && path.Dir(n.Name) == path.Dir(f.unit.QualifiedName) {
-			reason = "it holds data, and " + f.describe(n) + " may declare it"
-		}
 	}
-	return reason
+	if reason != "" {
+		return reason, nil
+	}
+	return "", refusal
+}
+
+// mayReceive reports whether an object may have moved to a neighbor whose objects are unknown: that is the successor in a change of kind,
+// or its files have the object's name. A neighbor with a namespace of its own must name the object's too. Otherwise one broken preview
+// would stop the teardown of all others, which have the same chart.
+func (f *Finder) mayReceive(ctx context.Context, n driver.Neighbor, id manifest.ID) bool {
+	if n.Name == f.unit.QualifiedName {
+		return true
+	}
+	namespace := cmp.Or(n.Spec.Get("namespace").Str(), n.Spec.Path("delivery", "namespace").Str(), n.Spec.Path("materialize", "namespace").Str())
+	isUnknown := namespace == "" || namespace == expression.Placeholder
+	mayBeInNamespace := id.Namespace == "" || isUnknown || n.Mentions(ctx, id.Namespace)
+	return mayBeInNamespace && n.Mentions(ctx, id.Name)
 }
 
 // Redefiner describes another Unit that has yet to be deployed and applies the CustomResourceDefinition of an object, or returns "". A Unit

@@ -1,8 +1,10 @@
 package deployers_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,6 +32,9 @@ func TestReasonToKeep(t *testing.T) {
 			f.Fail("list Secret", listing)
 		}
 	}
+	earlier := func(manifests string) func(*fixture) {
+		return func(f *fixture) { f.earlier = f.neighbor("db", driver.NeighborEarlier, "", manifests, nil) }
+	}
 	failure := errors.New("the chart is broken")
 	broken := unpublished("db", failure)
 	claim, shop := object("PersistentVolumeClaim", "data, namespace: shop"), object("Namespace", "shop")
@@ -47,6 +52,13 @@ func TestReasonToKeep(t *testing.T) {
 		"only in Git":               {settings, unpublished("db", nil), declares, ""},
 		"by the successor":          {settings, unpublished("app", nil), "the new HelmRelease Unit app declares it", ""},
 		"data that nobody declares": {claim, unpublished("db", nil), "", ""},
+
+		"before a rolled-back move":    {settings, earlier(settings), "it has moved here from Unit db", "roll that Unit back too"},
+		"new in a rolled-back release": {settings, earlier(claim), "", ""},
+		"by a Unit that is rolled back too": {settings, func(f *fixture) {
+			pending("", settings)(f)
+			earlier(settings)(f)
+		}, declares, ""},
 
 		"by a deployed release":      {settings, deployed("db", "deployed", "db", nil), declares, ""},
 		"in its Namespace":           {shop, deployed("db", "deployed", "db", nil), "deleting it would delete objects that Unit db declares", ""},
@@ -73,14 +85,54 @@ func TestReasonToKeep(t *testing.T) {
 			f := newFixture(t, c.given)
 			finder := f.finder()
 			var warnings string
-			got := finder.ReasonToKeep(t.Context(), f.live(c.live), finder.Neighbors(), func(format string, args ...any) { warnings += fmt.Sprintf(format, args...) })
-			if got != c.reason {
-				t.Errorf("want the reason %q, got %q", c.reason, got)
+			got, err := finder.ReasonToKeep(t.Context(), f.live(c.live), finder.Neighbors(), func(format string, args ...any) { warnings += fmt.Sprintf(format, args...) })
+			if got != c.reason || err != nil {
+				t.Errorf("want the reason %q, got %q (%v)", c.reason, got, err)
 			}
 			if !strings.Contains(warnings, c.warns) || (warnings == "") != (c.warns == "") {
 				t.Errorf("want the warning %q, got %q", c.warns, warnings)
 			}
 		})
+	}
+}
+
+func TestReceiverThatCannotBeRendered(t *testing.T) {
+	t.Parallel()
+	unrenderable := &driver.RenderingError{Err: errors.New("the chart is broken")}
+	rollback := func(f *fixture) { f.earlier = []driver.Neighbor{} }
+	corrected := func(f *fixture) { f.unpublished = f.neighbor("db", driver.NeighborUnpublished, "", settings, nil) }
+	for name, c := range map[string]struct {
+		live, unit string
+		// words are those in the files of the Unit.
+		words   string
+		failure error
+		given   func(*fixture)
+		want    string
+	}{
+		"its files have the name":        {settings, "db", "shop settings", unrenderable, nil, "fails"},
+		"in another Stack":               {settings, "store/db", "shop settings", unrenderable, nil, "fails"},
+		"the successor":                  {settings, "app", "", unrenderable, nil, "fails"},
+		"its files lack the name":        {settings, "db", "shop", unrenderable, nil, "deletes"},
+		"a preview in another namespace": {settings, "preview/db", "settings", unrenderable, nil, "deletes"},
+		"it only cannot be asked":        {settings, "db", "shop settings", errors.New("no login"), nil, "deletes"},
+		"the successor cannot be asked":  {settings, "app", "", errors.New("no login"), nil, "deletes"},
+		"in a rollback":                  {settings, "db", "shop settings", unrenderable, rollback, "deletes"},
+		"its correction is in Git":       {settings, "db", "shop settings", unrenderable, corrected, "keeps"},
+		"data":                           {object("Secret", "key, namespace: shop"), "db", "shop key", unrenderable, nil, "keeps"},
+	} {
+		f := newFixture(t, c.given)
+		f.neighbors = f.neighbor(c.unit, driver.NeighborPending, "", "", c.failure)
+		f.neighbors[0].Mentions = func(_ context.Context, word string) bool { return slices.Contains(strings.Fields(c.words), word) }
+		got := "deletes"
+		switch reason, err := f.finder().ReasonToKeep(t.Context(), f.live(c.live), f.neighbors, func(string, ...any) {}); {
+		case err != nil:
+			got = "fails"
+		case reason != "":
+			got = "keeps"
+		}
+		if got != c.want {
+			t.Errorf("%s: want %q, got %q", name, c.want, got)
+		}
 	}
 }
 

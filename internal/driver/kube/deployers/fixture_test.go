@@ -18,6 +18,8 @@ type fixture struct {
 	t                      *testing.T
 	name                   string
 	neighbors, unpublished []driver.Neighbor
+	// earlier makes the Unit deploy a rollback.
+	earlier []driver.Neighbor
 	// tombstone is the kind and the name of a deleted Unit.
 	tombstone string
 }
@@ -46,6 +48,8 @@ func (f *fixture) finder() *deployers.Finder {
 	if f.unpublished != nil {
 		u.Unpublished = func() []driver.Neighbor { return f.unpublished }
 	}
+	u.Mode.RolledBack = f.earlier != nil
+	u.Earlier = func() []driver.Neighbor { return f.earlier }
 	return deployers.New(u, c, "here@server")
 }
 

@@ -118,7 +118,11 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (pru
 		d.shared = true
 		return d, nil
 	}
-	if reason := pr.peers.deployers.ReasonToKeep(ctx, live, pr.peers.unknownNeighbors(), pr.out.Warn); reason != "" {
+	reason, err := pr.peers.deployers.ReasonToKeep(ctx, live, pr.peers.unknownNeighbors(), pr.out.Warn)
+	if err != nil {
+		return pruneDecision{}, &rejectedError{err}
+	}
+	if reason != "" {
 		// It stays in the inventory, so that it is still pruned if the other Unit never takes it over.
 		return pruneDecision{action: diff.Move, reason: reason}.deferTo(nil), nil
 	}
