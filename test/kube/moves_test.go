@@ -114,7 +114,7 @@ func TestRollbackOfOnlyTheReceiver(t *testing.T) {
 func TestMoveToAUnitThatCannotBeRendered(t *testing.T) {
 	for giver, receiver := range map[string]string{releaseKind: manifestsKind, manifestsKind: releaseKind} {
 		t.Run(receiver, func(t *testing.T) {
-			const mistake = "{{ .Values.imgae.tag }}: [\n"
+			const mistake = "---\n{{ .Values.imgae.tag }}: [\n"
 			r := newRepository(t)
 			r.unitOfKind(giver, "app", configMap("cart", "x: one")+configMap("old", ""), "")
 			r.deployAuthored(0)
