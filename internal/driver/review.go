@@ -31,6 +31,8 @@ type Proposal struct {
 	CallerValues []CallerValue
 	// Keeping completes the sentence "To keep the data, …" for a plan that deletes some. It may be "".
 	Keeping string
+	// PruneMarker names the annotation with which another controller keeps an object that leaves the manifests, or is "".
+	PruneMarker string
 	// Changes and Text are reported if the plan is blocked.
 	Changes Changes
 	Text    string

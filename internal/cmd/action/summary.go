@@ -87,16 +87,11 @@ func (s *step) topicsOf(r stepResult, options markdown.Options) []markdown.Topic
 	return slices.Insert(details, 0, markdown.Result(r.Run, options))
 }
 
-// asRequested returns the run for its page. The engine reports a cancellation as a deletion, and a deletion by hand as unchanged.
+// asRequested returns the run for its page. The engine reports a cancellation as a deletion.
 func (r stepResult) asRequested() report.Run {
 	run := r.Run
-	call, deletes := r.request.Call.(*deleteCall)
-	switch {
-	case !deletes:
-	case call.Request.Cancel:
+	if call, deletes := r.request.Call.(*deleteCall); deletes && call.Request.Cancel {
 		run.Operation = report.OpCancelDelete
-	case call.Request.TornDownByHand && run.Result == report.RunUnchanged && !call.Request.Dry:
-		run.Result = report.RunPublished
 	}
 	return run
 }

@@ -39,24 +39,36 @@ func (e *Executor) Pruning(ctx context.Context, view *environment.View, next *ob
 	if err != nil {
 		return nil, err
 	}
-	policy, comparer := e.Review.Under(declared), e.Drivers.Materializer(published.Kind)
-	if guarded := policy.GuardsLosses() || policy.GuardsOnlyData(); !guarded || comparer == nil {
+	policy := e.Review.Under(declared)
+	if guarded := policy.GuardsLosses() || policy.GuardsOnlyData(); !guarded || e.Drivers.Materializer(published.Kind) == nil {
 		return nil, nil
 	}
-	// The published spec says which controller has the objects.
-	compared := driver.Unit{Environment: view.Environment, QualifiedName: name, Kind: published.Kind, Spec: published.Spec, Log: io.Discard}
-	if compared.Published, err = view.State.Payload(published.Name); err != nil {
+	payload, err := next.Payload(name)
+	if err != nil {
 		return nil, err
 	}
-	if compared.Payload, err = next.Payload(name); err != nil {
+	proposal, err := e.ComparePublished(ctx, view, published, payload)
+	if err != nil {
 		return nil, err
 	}
+	return review.New(policy, view.Scope, view.Rules, e.store, e.Masker).Pruning(published, name, proposal)
+}
+
+// ComparePublished returns the changes that another controller makes once a payload replaces the published manifests of a Unit. A nil
+// payload removes them. The Unit's driver must be a Materializer.
+func (e *Executor) ComparePublished(ctx context.Context, view *environment.View, published *observed.Unit,
+	payload map[string][]byte) (_ driver.Proposal, err error) {
 	var kept keptProposal
-	compared.Reviewer = &kept
-	if _, err := comparer.Compare(ctx, compared); err != nil {
-		return nil, fmt.Errorf("compare the manifests of %s with the published ones: %w", name, err)
+	// The published spec says which controller has the objects.
+	compared := driver.Unit{Environment: view.Environment, QualifiedName: published.Name, Kind: published.Kind, Spec: published.Spec,
+		Payload: payload, Reviewer: &kept, Log: io.Discard}
+	if compared.Published, err = view.State.Payload(published.Name); err != nil {
+		return driver.Proposal{}, err
 	}
-	return review.New(policy, view.Scope, view.Rules, e.store, e.Masker).Pruning(published, name, kept.Proposal)
+	if _, err := e.Drivers.Materializer(published.Kind).Compare(ctx, compared); err != nil {
+		return driver.Proposal{}, fmt.Errorf("compare the manifests of %s with the published ones: %w", published.Name, err)
+	}
+	return kept.Proposal, nil
 }
 
 // ForeseePruning adds the code of a planned promotion's Pruning to the PlannedCodes.

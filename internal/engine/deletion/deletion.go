@@ -111,6 +111,8 @@ func (op *Operation) Delete(ctx context.Context, r Request) (operation.Outcome, 
 	run.DesiredRevision = view.Desired.Revision()
 	if publication.Revision != "" {
 		run.Result = publication.Result()
+	} else if r.TornDownByHand && !r.Dry { // the runner has published the tombstone
+		run.Result = report.RunPublished
 	}
 	if view.State.Unit(r.Name) != nil {
 		if run.Units, err = unitresult.Of(view.State, []string{r.Name}); err != nil {
@@ -163,6 +165,14 @@ func deletable(view *environment.View, r Request) (*observed.Unit, error) {
 			u.Metadata.Owner.Kind, u.Metadata.Owner.Name)
 	}
 	return u, u.CheckMark()
+}
+
+// markable is deletable for a deletion mark. One Unit of a Stack can have a mark too if another controller delivers it; see published.go.
+func markable(view *environment.View, r Request) (*observed.Unit, error) {
+	if u := view.State.Unit(r.Name); u != nil && u.Metadata.UID == r.UID && u.DeliveredExternally() {
+		return u, u.CheckMark()
+	}
+	return deletable(view, r)
 }
 
 // markForDeletion publishes the deletion mark, or proposes it behind a change gate. A Unit that has one is left alone. A dry
@@ -220,7 +230,7 @@ func MarkEdits(view *environment.View, r Request) (edits []gitstate.Edit, units 
 	if view.State.Unit(r.Name) == nil && view.State.OpaqueRoot(r.Name) {
 		return MarkOpaque(view, r)
 	}
-	u, err := deletable(view, r)
+	u, err := markable(view, r)
 	if err != nil || u.Metadata.Deletion != nil {
 		return nil, nil, err
 	}
@@ -236,10 +246,10 @@ func markUnit(u *observed.Unit) (gitstate.Edit, error) {
 	return gitstate.Edit{Path: u.Path, Content: data}, err
 }
 
-// confirmable is deletable for the confirmation of a teardown, which may also concern one Unit of a Stack.
+// confirmable is markable for the confirmation of a teardown, which may also concern one Unit of a Stack.
 func confirmable(view *environment.View, r Request) (*observed.Unit, error) {
 	if !LeavesStack(view.State, r) {
-		return deletable(view, r)
+		return markable(view, r)
 	}
 	u := view.State.Unit(r.Name)
 	return u, u.CheckMark()
@@ -255,10 +265,13 @@ func (op *Operation) deleteByHand(ctx context.Context, view *environment.View, r
 		return nil, err
 	}
 	if u.Metadata.Deletion == nil {
-		release := remedy.Remedy{Operation: remedy.StopManaging, Environment: view.Environment, Kind: "unit", Name: u.Name, UID: u.Metadata.UID}
-		return nil, report.Explain("Unit `%s` is not marked for deletion", r.Name).Offering(release).Err()
+		remedies := []remedy.Remedy{remedy.Remedy{Operation: remedy.StopManaging}.About(view.Environment, u.Name, u.Metadata.UID)}
+		if u.DeliveredExternally() {
+			remedies = manualTeardown(view, u)
+		}
+		return nil, report.Explain("Unit `%s` is not marked for deletion", r.Name).Offering(remedies...).Err()
 	}
-	if blockers := teardown.Dependents(view.State, r.Name); len(blockers) > 0 {
+	if blockers := manualTeardownBlockers(view.State, u); len(blockers) > 0 {
 		return nil, fmt.Errorf("Unit %s is still needed by %s; delete that first, or remove its reference", r.Name, wording.List(blockers))
 	}
 	t, err := op.Runner.NewTask(ctx, view, runner.Finalize, u.Name)

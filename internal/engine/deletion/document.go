@@ -1,8 +1,10 @@
 package deletion
 
 import (
+	"cmp"
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -16,11 +18,14 @@ func (op *Operation) warnOfDocument(ctx context.Context, view *environment.View,
 	}
 	dir := authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment)
 	consequence := "once it is destroyed, a deployment or promotion creates it again"
+	name := cmp.Or(resource.StackOf(r.Name), r.Name)
 	if r.Kind == "Stack" {
 		consequence = "that document is refused until it is destroyed, and then creates it again"
+	}
+	if r.Kind == "Stack" || name != r.Name {
 		dir = authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
 	}
-	file := op.findDocument(ctx, dir, r.Name)
+	file := op.findDocument(ctx, dir, name)
 	if file == "" {
 		return nil
 	}

@@ -32,11 +32,13 @@ func (op *Operation) deleteKeepingResources(ctx context.Context, view *environme
 	build := func(view *environment.View) (c *publish.Change, err error) {
 		c = &publish.Change{Operation: publish.Orphan, Context: r.identity().With("keepResources", document.NewBool(true)),
 			Message: "Let go of " + cmp.Or(r.Kind, "Unit") + " " + r.Name + " and keep its resources"}
-		units, c.Edits, err = OrphanEdits(view, r)
+		if units, c.Edits, err = OrphanEdits(view, r); err != nil {
+			return nil, err
+		}
 		for _, u := range units {
 			c.Units = append(c.Units, u.Name)
 		}
-		return c, err
+		return c, op.checkNotPruned(ctx, view, units)
 	}
 	if r.Dry {
 		c, err := build(view)

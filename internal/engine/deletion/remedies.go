@@ -9,12 +9,14 @@ import (
 )
 
 // DropRemedy returns the operation that removes a desired Unit which was never deployed. It returns nil for any other Unit, and for one that
-// a Stack or a consumer needs. The operation destroys nothing, in case the Unit has been deployed by the time it is run.
+// a Stack or a consumer needs. External delivery leaves no Receipt, so such a Unit counts as deployed.
+//
+// The operation destroys nothing, in case the Unit has been deployed by the time it is run.
 func DropRemedy(view *environment.View, unit string) []remedy.Remedy {
 	metadata := view.State.Unit(unit).Metadata
 	receipt, err := view.State.LastReceipt(unit)
 	needed := metadata.Owner != nil || len(teardown.Blockers(view.State, unit)) > 0
-	if err != nil || receipt != nil || needed {
+	if err != nil || receipt != nil || needed || view.State.Unit(unit).DeliveredExternally() {
 		return nil
 	}
 	return []remedy.Remedy{Request{Kind: "Unit", Name: unit, UID: metadata.UID}.remedy(view, remedy.StopManaging)}

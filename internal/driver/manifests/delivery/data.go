@@ -19,7 +19,8 @@ func (d *Delivery) proposal(changes []diff.Change) (driver.Proposal, error) {
 		return p, err
 	}
 	if d.spec.External() {
-		p.Keeping = keepingExternally
+		p.PruneMarker = d.pruneMarker()
+		p.Keeping = "revert the change; to stop managing an object, first deploy it with the annotation " + p.PruneMarker
 	}
 	for i, c := range changes {
 		if c.Action == diff.Replace && !c.Hook && replacePropagation(c.ID) == metav1.DeletePropagationOrphan {

@@ -5,9 +5,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// keepingExternally is the driver.Proposal.Keeping of an external delivery.
-const keepingExternally = "revert the change; to stop managing an object, first deploy it with the annotation " +
-	"argocd.argoproj.io/sync-options: Prune=false or kustomize.toolkit.fluxcd.io/prune: disabled"
+// pruneMarker returns the driver.Proposal.PruneMarker of an external delivery.
+func (d *Delivery) pruneMarker() string {
+	const argoCD = "argocd.argoproj.io/sync-options: Prune=false"
+	if d.spec.Delivery.Observer != nil {
+		return argoCD
+	}
+	return argoCD + " or kustomize.toolkit.fluxcd.io/prune: disabled"
+}
 
 // survivesExternalPruning reports whether the other controller keeps an object that leaves the manifests of a release. Which controller
 // that is, is known only with an observer.

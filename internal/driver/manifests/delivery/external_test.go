@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -12,11 +13,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 )
 
-// A lossWatcher is a reviewer that notes whether a plan deletes data.
-type lossWatcher struct{ losesData bool }
+// A lossWatcher is a reviewer that notes whether a plan deletes data, and the marker that prevents that.
+type lossWatcher struct {
+	losesData bool
+	marker    string
+}
 
 func (w *lossWatcher) Review(_ context.Context, p driver.Proposal) error {
 	w.losesData = slices.ContainsFunc(p.Resources, func(r changeset.Resource) bool { return r.IsLoss() && r.HoldsData })
+	w.marker = p.PruneMarker
 	return nil
 }
 
@@ -48,6 +53,9 @@ func TestMarkersAgainstExternalPruning(t *testing.T) {
 		}
 		if _, err := d.PlanOffline(t.Context()); err != nil || got.losesData != c.losesData {
 			t.Errorf("%+v: got %v and %v", c, got.losesData, err)
+		}
+		if !strings.Contains(got.marker, "Prune=false") || strings.Contains(got.marker, flux) == spec.Get("delivery").Has("observer") {
+			t.Errorf("%+v: got the marker %q", c, got.marker)
 		}
 	}
 }
