@@ -8,11 +8,9 @@ import (
 	"strings"
 
 	release "helm.sh/helm/v4/pkg/release/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
@@ -35,7 +33,7 @@ type deployer struct {
 	afterHooks func(context.Context) error
 }
 
-// run performs the step, and then deletes the obsolete objects that Helm has missed.
+// run performs the step.
 func (d *deployer) run(ctx context.Context) error {
 	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, deployer: d, ctx: ctx}
 	perform := d.deploy
@@ -45,7 +43,7 @@ func (d *deployer) run(ctx context.Context) error {
 	if err := perform(ctx); err != nil {
 		return d.explain(ctx, d.cluster.NamePortHolder(ctx, err, maps.Keys(d.intent.writer.deployed)))
 	}
-	return d.deleteLeftovers(ctx)
+	return nil
 }
 
 // explain turns the error of a Helm action into a driver error, with a remedy if there is one.
@@ -120,30 +118,4 @@ func (d *deployer) forcesConflicts() bool {
 // adopts reports whether the step takes over an existing object.
 func (d *deployer) adopts() bool {
 	return slices.ContainsFunc(d.intent.effects, func(e effect) bool { return e.foreign && !e.shared })
-}
-
-// deleteLeftovers deletes the objects that the preview planned to delete and that Helm has missed. Helm finds obsolete objects by
-// comparing with a single earlier revision, so it misses those that only a failed revision created. It also misses objects whose
-// stored manifest has an API version that the cluster no longer serves, and those whose deletion an earlier step has deferred.
-func (d *deployer) deleteLeftovers(ctx context.Context) error {
-	live := d.history.live()
-	hasFailedRevisions := len(live) > 1 || live.current() == nil
-	for _, e := range d.intent.effects {
-		obsolete := e.Action == diff.Destroy && !e.indirect && !meantToBeKept(e.live)
-		missed := obsolete && (hasFailedRevisions || d.lacksType(e.ID) || e.deferred)
-		if !missed {
-			continue
-		}
-		object, err := d.cluster.Get(ctx, e.ID)
-		if err != nil {
-			return err
-		}
-		if object == nil || d.spec.newOwner(object) != "" { // another release may have taken it over since the preview
-			continue
-		}
-		if err := d.cluster.Delete(ctx, e.live, metav1.DeletePropagationBackground); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -55,6 +55,11 @@ func (w observingWaiter) WaitForDelete(objects kube.ResourceList, timeout time.D
 }
 
 func (w observingWaiter) observe(purpose rollout.Purpose, method waitMethod, objects kube.ResourceList, timeout time.Duration) error {
+	if purpose == rollout.Readiness { // Helm calls this wait once in each deployment, after its writes and whatever the strategy
+		if err := deleteMissed(w.client.ctx, w.client.liveRelease, w.client.intent); err != nil {
+			return err
+		}
+	}
 	if w.strategy == kube.HookOnlyStrategy && purpose != rollout.Hook {
 		return nil
 	}

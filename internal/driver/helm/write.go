@@ -35,6 +35,9 @@ type writer struct {
 	first bool
 	// left are the objects that Helm must not see, because they belong to another release or Unit.
 	left map[manifest.Key]bool
+	// deleted are the objects that Helm has deleted in this step. They are not read again, because the same step may have deleted the Role
+	// or the webhook that the request needs.
+	deleted map[manifest.Key]bool
 	// converted are the objects that Helm must not prune, because they have become pre hooks of the step.
 	converted []manifest.Key
 	// clashing are the fields of other managers that the preview has found to be incompatible with each object's manifest. The write
@@ -61,7 +64,7 @@ func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, h
 	return &writer{resolver: managed.NewConflictResolver(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects, spec: s.spec,
 		first:     !s.history.deployedByGitopsctr() && s.takesRelease(u),
 		adoptsAll: !s.history.deployedByGitopsctr() || managed.AdoptsAgain(ctx, u),
-		restores:  in.step == restore, left: map[manifest.Key]bool{}, clashing: map[manifest.Key][]fieldpath.Path{},
+		restores:  in.step == restore, left: map[manifest.Key]bool{}, deleted: map[manifest.Key]bool{}, clashing: map[manifest.Key][]fieldpath.Path{},
 		applyMethod: method, deployed: map[manifest.Key]object{}, failed: map[manifest.Key][]object{}, dropped: map[schema.GroupVersionKind]bool{}}
 }
 

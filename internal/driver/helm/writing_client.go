@@ -75,6 +75,7 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 func (c writingClient) updateAndPrune(originals, targets kube.ResourceList, options []kube.ClientUpdateOption) (*kube.Result, error) {
 	settings := originals.Difference(targets).Filter(func(info *resource.Info) bool { return c.idOf(info).IsSettings() })
 	result, err := c.Client.Update(originals.Difference(settings), targets, options...)
+	c.recordDeleted(result)
 	if err != nil {
 		return result, err
 	}
@@ -83,7 +84,8 @@ func (c writingClient) updateAndPrune(originals, targets kube.ResourceList, opti
 		return result, err
 	}
 	unused := settings.Filter(func(info *resource.Info) bool { return needed[c.idOf(info).Key()] == "" })
-	_, err = c.Client.Update(unused, nil, options...)
+	pruned, err := c.Client.Update(unused, nil, options...)
+	c.recordDeleted(pruned)
 	return result, err
 }
 

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -35,7 +36,8 @@ const Namespace = "shop"
 // A Server is one cluster. It is safe for concurrent use.
 //
 // Its methods name an object by its address, such as "ConfigMap shop/a", and a request by a verb and that address. The verbs are get,
-// list, apply, create, patch and delete, and a dry run begins with "try", as in "try apply ConfigMap shop/a".
+// list, apply, create, patch and delete, and a dry run begins with "try", as in "try apply ConfigMap shop/a". A request for the
+// server's types is "discover".
 type Server struct {
 	t    testing.TB
 	http *httptest.Server
@@ -174,6 +176,20 @@ func (s *Server) On(prefix string, do func() error) {
 
 // Fail answers the requests that begin with prefix with an error.
 func (s *Server) Fail(prefix string, err error) { s.On(prefix, func() error { return err }) }
+
+// FailNth answers only the nth of the requests that begin with one of the prefixes with ErrInternal. The result reports whether it has come.
+func (s *Server) FailNth(n int, prefixes ...string) (failed func() bool) {
+	var seen atomic.Int64
+	for _, prefix := range prefixes {
+		s.On(prefix, func() error {
+			if seen.Add(1) == int64(n) {
+				return ErrInternal
+			}
+			return nil
+		})
+	}
+	return func() bool { return seen.Load() >= int64(n) }
+}
 
 func (s *Server) intercept(r request) error {
 	s.mu.Lock()

@@ -1,0 +1,63 @@
+package helm
+
+import (
+	"context"
+
+	"helm.sh/helm/v4/pkg/kube"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+)
+
+// deleteMissed deletes the objects that the preview planned to delete and that Helm has missed. It must run before Helm records
+// success or purges the history, because no later run would find them.
+//
+// Helm skips an object that it fails to read. It finds obsolete objects by comparing with a single earlier revision, so it also misses
+// those that only a failed revision created, those whose stored manifest has an API version that the cluster no longer serves, and those
+// whose deletion an earlier step has deferred.
+func deleteMissed(ctx context.Context, s *liveRelease, in *intent) error {
+	for _, e := range in.effects {
+		if e.Action != diff.Destroy || e.indirect || in.writer.deleted[e.Key()] {
+			continue
+		}
+		live, err := s.cluster.Get(ctx, e.ID)
+		if err != nil {
+			return err
+		}
+		if !s.spec.isStillObsolete(e.live, live) {
+			continue
+		}
+		if err := s.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isStillObsolete reports whether an object that the preview planned to delete has yet to be deleted. A hook or another deployer may have
+// changed it since. live is its present state, or nil.
+func (s spec) isStillObsolete(previewed, live *unstructured.Unstructured) bool {
+	if live == nil || live.GetUID() != previewed.GetUID() || live.GetDeletionTimestamp() != nil {
+		return false
+	}
+	isDisowned := s.owns(previewed) && !s.owns(live)
+	return !isDisowned && s.newOwner(live) == "" && !meantToBeKept(live)
+}
+
+// Delete is Helm's Delete, and records the deleted objects.
+func (c writingClient) Delete(objects kube.ResourceList, policy metav1.DeletionPropagation) (*kube.Result, []error) {
+	result, errs := c.Client.Delete(objects, policy)
+	c.recordDeleted(result)
+	return result, errs
+}
+
+// recordDeleted records the objects that Helm has deleted. result may be nil.
+func (c writingClient) recordDeleted(result *kube.Result) {
+	if result == nil {
+		return
+	}
+	for _, info := range result.Deleted {
+		c.intent.writer.deleted[c.idOf(info).Key()] = true
+	}
+}
