@@ -26,7 +26,7 @@ func (r *rendered) setImages(images []config.Image) error {
 		}
 		changed := false
 		for _, o := range objects {
-			for _, container := range containersIn(o.Content.Object) {
+			for _, container := range manifest.ContainersIn(o.Content.Object) {
 				if replaced := setImage(container, images); replaced != "" {
 					used[replaced] = true
 					changed = true
@@ -46,30 +46,6 @@ func (r *rendered) setImages(images []config.Image) error {
 		}
 	}
 	return nil
-}
-
-// containersIn returns the containers and init containers at any depth of a value, so that it also finds those of custom resources.
-func containersIn(value any) (containers []map[string]any) {
-	switch value := value.(type) {
-	case []any:
-		for _, item := range value {
-			containers = append(containers, containersIn(item)...)
-		}
-	case map[string]any:
-		for key, child := range value {
-			items, isList := child.([]any)
-			if !isList || (key != "containers" && key != "initContainers") {
-				containers = append(containers, containersIn(child)...)
-				continue
-			}
-			for _, item := range items {
-				if container, ok := item.(map[string]any); ok {
-					containers = append(containers, container)
-				}
-			}
-		}
-	}
-	return containers
 }
 
 // setImage applies the first of the images that has the name of the container's image. It returns that name, or "" if there is none.
