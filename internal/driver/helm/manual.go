@@ -21,8 +21,12 @@ func (o *operation) warnAboutManualRevision(in *intent) {
 	if o.unit.Mode.RolledBack {
 		advice = ""
 	}
-	o.out.Warn("revision %d of %s was made outside gitopsctr, as by helm rollback or helm upgrade, and deploying this Unit undoes it%s",
-		current.Version, o.spec, advice)
+	outcome := "undoes it"
+	if in.conflicts != nil { // only a drift check gets this far
+		outcome = "fails with a conflict"
+	}
+	o.out.Warn("revision %d of %s was made outside gitopsctr, as by helm rollback or helm upgrade, and deploying this Unit %s%s",
+		current.Version, o.spec, outcome, advice)
 }
 
 // keepsObjects reports whether the step is known to leave the release's objects as they are, apart from hooks.

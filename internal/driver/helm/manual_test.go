@@ -7,11 +7,17 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 )
 
+// upgradedByHand deploys a chart as helm upgrade does, which keeps the labels and writes its own description.
+func upgradedByHand(chart string) func(*world) {
+	return func(w *world) {
+		deployed(chart, "forceConflicts: true")(w)
+		lastRevision("", func(r *release.Release) { r.Info.Description = "Upgrade complete" })(w)
+	}
+}
+
 func TestManualRevisionIsAnnounced(t *testing.T) {
 	const warning, advice = "WARN    revision 3 of the release shop/web was made outside gitopsctr", "gitopsctr rollback"
-	// helm rollback keeps the labels, and writes its own description.
-	described := lastRevision("", func(r *release.Release) { r.Info.Description = "Rollback to 1" })
-	undone := given(deployed(aOne, ""), deployed(aTwo, ""), deployed(aOne, ""), described)
+	undone := given(deployed(aOne, ""), deployed(aTwo, ""), upgradedByHand(aOne))
 	hook := hookOf("ServiceAccount", "migrate", "pre-upgrade", "")
 	for name, do := range map[string]call{"plan": planning, "deployment": deploying, "drift check": verifying} {
 		t.Run(name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package helm
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -144,7 +145,10 @@ func (o *operation) compare(ctx context.Context, in *intent) error {
 	if in.writer.switches() {
 		o.out.Warn("the release changes to server-side apply, because a client-side patch cannot make the change to %s", wording.Some(in.writer.unpatchable, 3))
 	}
-	return o.comparer(in).findEffects(ctx)
+	c := o.comparer(in)
+	err := c.findEffects(ctx)
+	in.conflicts = cmp.Or(c.rollbackConflict(), in.conflicts)
+	return err
 }
 
 func (o *operation) comparer(in *intent) *comparer {
