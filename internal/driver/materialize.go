@@ -23,6 +23,9 @@ type Rendering struct {
 	// reuses one of them if it could have rendered it itself. The payloads are untrusted, and reading them may fetch. Proposed
 	// may be nil.
 	Proposed func(ctx context.Context) ([]map[string][]byte, error)
+	// Published returns the spec and the payload that this rendering is to replace on the desired branch. Both are nil for a new Unit.
+	// Published itself is nil if the result is only inspected, and the driver then refuses no probable mistake.
+	Published func() (spec *document.Node, files map[string][]byte)
 	// Untrusted is nil for trusted code.
 	Untrusted *UntrustedSource
 }

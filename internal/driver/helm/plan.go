@@ -77,6 +77,9 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 			return driver.Plan{FailsAnyway: in.conflicts != nil || judge.IsFinal(err)}, err
 		}
 	}
+	if err := o.checkImages(ctx, in); err != nil {
+		return driver.Plan{FailsAnyway: true}, err
+	}
 	o.warnAboutStep(ctx, in)
 	o.passOnWarnings()
 	var alternatives []diff.Change // changes that the reviewed plan permits besides those that it shows
@@ -155,7 +158,6 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 func (o *operation) warnAboutStep(ctx context.Context, in *intent) {
 	o.warnAboutLeftovers(ctx, in)
 	o.warnAboutManualRevision(in)
-	o.warnAboutImages(in)
 	o.warnAboutAdoption(in)
 	o.warnAboutForeignReleases(in)
 	o.warnAboutUnready(in)

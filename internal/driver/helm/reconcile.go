@@ -89,5 +89,8 @@ func (o *operation) prepare(ctx context.Context) (*intent, error) {
 	if in.conflicts != nil {
 		return nil, in.conflicts
 	}
+	if err := o.checkImages(ctx, in); err != nil {
+		return nil, err
+	}
 	return in, o.comparer(in).validateDeployment(ctx)
 }

@@ -1,20 +1,63 @@
 package helm
 
 import (
-	"strings"
+	"context"
+	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/imagecheck"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// warnAboutImages warns about the images in the Unit's values that neither an object nor a hook of the intent has.
-func (o *operation) warnAboutImages(in *intent) {
+// checkImages fails a release that loses an image of the Unit's values (see package imagecheck), and warns about other missing images.
+func (o *operation) checkImages(ctx context.Context, in *intent) error {
 	if in.rendering == nil {
-		return
+		return nil
 	}
-	revision := in.rendering.revision
-	manifests := []string{revision.Manifest}
-	for _, hook := range revision.Hooks {
-		manifests = append(manifests, hook.Manifest)
+	text := in.rendering.revision.Manifest
+	for _, hook := range in.rendering.revision.Hooks {
+		text += "\n" + hook.Manifest
 	}
-	o.out.WarnAll(chart.ImageWarnings(o.spec.Values, strings.Join(manifests, "\n"))...)
+	warnings := imagecheck.Release{Images: chart.Images(o.unit.Spec, "/values", text, nil)}.Warnings()
+	isRelease := in.target == nil && !o.unit.Mode.Reapply && !o.unit.Mode.RolledBack
+	if len(warnings) > 0 && isRelease {
+		if err := checkLostImages(ctx, o.unit, in, text, o.parser); err != nil {
+			return err
+		}
+	}
+	o.out.WarnAll(warnings...)
+	return nil
+}
+
+// checkLostImages compares an installation or upgrade with the Unit's last deployment. text is its rendered chart.
+func checkLostImages(ctx context.Context, u driver.Unit, in *intent, text string, p *parser) error {
+	var previous imagecheck.Release
+	if u.Previous.Spec != nil {
+		spec := u.Previous.Spec(ctx)
+		if spec == nil { // without it, every image would look new
+			return nil
+		}
+		previous.Images = chart.Images(spec, "/values", "", nil)
+	}
+	if current := p.liveRelease.history.current(); current != nil {
+		deployed, err := p.read(current)
+		if err != nil {
+			return err
+		}
+		previous.Objects = deployed.objectsAndHooks()
+	}
+	loaded, err := in.chart.load()
+	if err != nil {
+		return err
+	}
+	next := imagecheck.Release{Images: chart.Images(u.Spec, "/values", text, chart.ValueReads(loaded)), Objects: in.rendering.objectsAndHooks()}
+	return next.Check(previous)
+}
+
+func (r *rendering) objectsAndHooks() (all manifest.Objects) {
+	for _, obj := range slices.Concat(r.objects, r.hooks) {
+		all = append(all, obj.Object)
+	}
+	return all
 }

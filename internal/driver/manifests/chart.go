@@ -23,6 +23,8 @@ type chartRendering struct {
 	Unstable  bool
 	Generated []generated.Field
 	Warnings  []string
+	// ValueReads are the chart's chart.ValueReads.
+	ValueReads []string
 }
 
 // examineChart renders a chart for the payload, and finds out where the result differs from a release that Helm would install. It
@@ -53,6 +55,11 @@ func examineChart(ctx context.Context, request chart.Request) (out chartRenderin
 	if err != nil {
 		return out, err
 	}
+	loaded, err := request.Load()
+	if err != nil {
+		return out, err
+	}
+	out.ValueReads = chart.ValueReads(loaded)
 	if len(lookups) > 0 {
 		out.warn("the chart calls lookup, which finds nothing during rendering: %s; set the values that it looks for",
 			slices.Compact(slices.Sorted(slices.Values(lookups))))

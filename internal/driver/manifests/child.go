@@ -34,9 +34,11 @@ type renderRequest struct {
 }
 
 type renderResponse struct {
-	// Rendering is the result. For a kustomization, only its Manifest and Warnings are set.
+	// Rendering is the result. For a kustomization, only its Manifest is set.
 	Rendering chartRendering
 	Err       string
+	// UnusedImages are the names in materialize.images that replace nothing in a kustomization.
+	UnusedImages []string
 	// Missing are chart dependencies that a further request must supply.
 	Missing []chart.Dependency
 }
@@ -85,7 +87,7 @@ func RenderChild(stdin io.Reader, stdout, stderr io.Writer) int {
 	var response renderResponse
 	switch {
 	case request.Kustomize != nil:
-		response.Rendering.Manifest, response.Rendering.Warnings, err = kustomize.Build(*request.Kustomize)
+		response.Rendering.Manifest, response.UnusedImages, err = kustomize.Build(*request.Kustomize)
 	case request.Chart != nil:
 		response.Rendering, err = examineChart(context.Background(), *request.Chart)
 	}

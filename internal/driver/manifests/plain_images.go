@@ -11,9 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 )
 
-// setImages applies materialize.images to plain manifests. Only the files with one of the images are written anew.
-//
-// It warns about a name that no container has, because the manifests then keep running an image that the Unit was meant to replace.
+// setImages applies materialize.images to plain manifests, and records the entries that replace nothing. Only the files with one of the
+// images are written anew.
 func (r *rendered) setImages(images []config.Image) error {
 	if len(images) == 0 {
 		return nil
@@ -42,7 +41,7 @@ func (r *rendered) setImages(images []config.Image) error {
 	}
 	for _, image := range images {
 		if !used[image.Name] {
-			r.warnings = append(r.warnings, fmt.Sprintf("no container has the image %q, so materialize.images does not replace it", image.Name))
+			r.unusedImages = append(r.unusedImages, image.Name)
 		}
 	}
 	return nil
@@ -59,16 +58,21 @@ func setImage(container map[string]any, images []config.Image) string {
 		if text == "" || image.Name != old.name {
 			continue
 		}
-		given := parseImage(image.NewName)
-		next := imageReference{name: cmp.Or(given.name, old.name), tag: cmp.Or(image.NewTag, given.tag), digest: cmp.Or(image.Digest, given.digest)}
-		if next.tag == "" && next.digest == "" {
-			next.tag = old.tag
-			next.digest = old.digest
-		}
-		container["image"] = next.String()
+		container["image"] = replacement(image, old).String()
 		return image.Name
 	}
 	return ""
+}
+
+// replacement returns the image that an entry makes of one with its name.
+func replacement(entry config.Image, old imageReference) imageReference {
+	given := parseImage(entry.NewName)
+	next := imageReference{name: cmp.Or(given.name, entry.Name), tag: cmp.Or(entry.NewTag, given.tag), digest: cmp.Or(entry.Digest, given.digest)}
+	if next.tag == "" && next.digest == "" {
+		next.tag = old.tag
+		next.digest = old.digest
+	}
+	return next
 }
 
 // An imageReference is NAME[:TAG][@DIGEST]. The name need not be valid, because manifests often have a placeholder there.

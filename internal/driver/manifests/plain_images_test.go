@@ -41,7 +41,8 @@ spec: {jobTemplate: {spec: {activeDeadlineSeconds: 12345678901, template: {spec:
 		if text := string(got.Files["other.yaml"]); text != untouched {
 			t.Errorf("%s: a file without the image became %q", fields, text)
 		}
-		if !slices.Equal(got.Warnings, []string{`no container has the image "gone", so materialize.images does not replace it`}) {
+		if !slices.Equal(got.Warnings, []string{`no container has the image "gone", so materialize.images does not replace it; ` +
+			"use the name that the image has in the manifests"}) {
 			t.Errorf("%s: the warnings are %q", fields, got.Warnings)
 		}
 	}

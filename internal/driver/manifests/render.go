@@ -33,6 +33,8 @@ type rendered struct {
 	files    map[string][]byte
 	version  string
 	warnings []string
+	// unusedImages are the names in materialize.images that replace nothing, and valueReads are a chart's chart.ValueReads.
+	unusedImages, valueReads []string
 }
 
 // Materialize renders the Unit's payload.
@@ -67,6 +69,11 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 			return driver.Payload{}, err
 		}
 	}
+	imageWarnings, err := checkImages(r, out)
+	if err != nil {
+		return driver.Payload{}, err
+	}
+	out.warnings = append(out.warnings, imageWarnings...)
 	metadata := config.Metadata{Renderer: spec.Materialize.Type, Inventory: objects.Inventory()}
 	if out.version != "" {
 		metadata.Version = &out.version
@@ -121,8 +128,8 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 			return rendered{}, err
 		}
 	}
-	out.warnings = slices.Concat(response.Rendering.Warnings, archiveWarnings(request, spec),
-		chart.ImageWarnings(settings.Values, string(response.Rendering.Manifest)))
+	out.warnings = slices.Concat(response.Rendering.Warnings, archiveWarnings(request, spec))
+	out.valueReads = response.Rendering.ValueReads
 	if out.files, err = d.payloadFiles(op, response, dir, root); err != nil {
 		return out, err
 	}
@@ -157,7 +164,7 @@ func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering, sp
 		return rendered{}, err
 	}
 	files, err := d.payloadFiles(op, response, root)
-	return rendered{files: files, version: kustomize.Version + "+sdk", warnings: response.Rendering.Warnings}, err
+	return rendered{files: files, version: kustomize.Version + "+sdk", unusedImages: response.UnusedImages}, err
 }
 
 // payloadFiles returns the payload in a response, or an error if the rendering failed, is empty or is too large. It removes the

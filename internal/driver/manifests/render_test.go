@@ -33,6 +33,13 @@ const vectors = "../../../testdata/vectors/g-drivers/"
 // render renders a Unit whose source are the files, with the materialize part of its spec.
 func render(t *testing.T, files map[string]string, materialize string, change ...func(*Options)) (driver.Payload, error) {
 	t.Helper()
+	return renderAfter(t, nil, files, materialize, change...)
+}
+
+// renderAfter is render for a release, which replaces a published payload.
+func renderAfter(t *testing.T, published func() (*document.Node, map[string][]byte), files map[string]string, materialize string,
+	change ...func(*Options)) (driver.Payload, error) {
+	t.Helper()
 	source := t.TempDir()
 	for name, text := range files {
 		path := filepath.Join(source, "app", filepath.FromSlash(name))
@@ -52,7 +59,7 @@ func render(t *testing.T, files map[string]string, materialize string, change ..
 	spec, err := document.Decode("spec.yaml", []byte("source: {path: app}\nmaterialize: "+materialize+"\n"))
 	check(t, err)
 	return New(options).Materialize(t.Context(), driver.Rendering{
-		Spec: spec, SourceDir: source, TempDir: t.TempDir(), Log: io.Discard,
+		Spec: spec, SourceDir: source, TempDir: t.TempDir(), Log: io.Discard, Published: published,
 	})
 }
 

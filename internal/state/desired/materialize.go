@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Materializer renders the files that are published with a Unit. It has no side effects.
@@ -30,6 +31,8 @@ type Rendering struct {
 	Source *resource.Source
 	// Proposed may be nil.
 	Proposed ProposedPayloads
+	// Published returns the Unit's current spec and payload, or nil if it has no payload.
+	Published func() (spec *document.Node, files map[string][]byte)
 }
 
 // ProposedPayloads returns the files of a Unit's payload in each candidate under review.
@@ -86,8 +89,8 @@ func (r *resolver) materialization(ctx context.Context, in *unitInput, spec, inp
 	if err != nil {
 		return nil, in.typeError(err)
 	}
-	payload, err := r.Materializer.Materialize(ctx,
-		Rendering{Unit: in.name, Kind: kind.Kind, Spec: desired, Source: in.source, Proposed: r.Predictions.Payloads})
+	payload, err := r.Materializer.Materialize(ctx, Rendering{Unit: in.name, Kind: kind.Kind, Spec: desired, Source: in.source,
+		Proposed: r.Predictions.Payloads, Published: publishedPayload(r.State, in.name)})
 	if err != nil && ctx.Err() == nil && in.blocked == "" {
 		if errors.As(err, new(*document.Error)) {
 			err = in.doc.Placed(in.locate(err))
@@ -103,6 +106,18 @@ func (r *resolver) materialization(ctx context.Context, in *unitInput, spec, inp
 		return nil, nil
 	}
 	return in.writePayload(payload)
+}
+
+// publishedPayload implements Rendering.Published.
+func publishedPayload(state *observed.State, name string) func() (*document.Node, map[string][]byte) {
+	return func() (*document.Node, map[string][]byte) {
+		current := state.Unit(name)
+		if current == nil || !current.HasPayload() {
+			return nil, nil
+		}
+		files, _ := state.Payload(name) // the Unit's status reports a damaged one
+		return current.Spec, files
+	}
 }
 
 // writePayload puts the payload's files into the outcome and returns spec.materialization.

@@ -30,8 +30,17 @@ type Request struct {
 	Overrides []byte
 }
 
-// Build returns the manifests of a kustomization, and a warning for each of the Unit's images that they lack.
-func Build(r Request) (manifests []byte, warnings []string, err error) {
+// Build returns the manifests of a kustomization, and the names of the Unit's images that replace nothing.
+func Build(r Request) (manifests []byte, unused []string, err error) {
+	manifests, images, err := build(r)
+	if err != nil {
+		return nil, nil, err
+	}
+	return manifests, unusedImages(r, manifests, images), nil
+}
+
+// build returns the manifests of a kustomization, and the Unit's entries in its images.
+func build(r Request) ([]byte, []types.Image, error) {
 	options := krusty.MakeDefaultOptions()
 	options.Reorder = krusty.ReorderOptionUnspecified // the command's default
 	files := &repository{FileSystem: filesys.MakeFsOnDisk(), request: r}
@@ -44,16 +53,8 @@ func Build(r Request) (manifests []byte, warnings []string, err error) {
 	case err != nil:
 		return nil, nil, err
 	}
-	if manifests, err = resources.AsYaml(); err != nil {
-		return nil, nil, err
-	}
-	for _, image := range files.images {
-		if !hasImage(manifests, image) {
-			warnings = append(warnings, fmt.Sprintf("no object gets the image that materialize.images sets for %q; "+
-				"use the name that the image has in the kustomization's resources, after its bases have renamed it", image.Name))
-		}
-	}
-	return manifests, warnings, nil
+	manifests, err := resources.AsYaml()
+	return manifests, files.images, err
 }
 
 // A repository confines kustomize to one directory tree, and checks each kustomization as it is read.

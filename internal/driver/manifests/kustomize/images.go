@@ -1,7 +1,9 @@
 package kustomize
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -48,6 +50,30 @@ func namePattern(name string) string {
 		return regexp.QuoteMeta(name)
 	}
 	return either
+}
+
+// unusedImages returns the names of the entries that have replaced nothing in the manifests of a request. Their images show that, unless
+// several entries set the same one.
+func unusedImages(r Request, manifests []byte, images []types.Image) (names []string) {
+	for _, image := range images {
+		hasTwin := image.NewName != "" && slices.ContainsFunc(images, func(other types.Image) bool {
+			return other.Name != image.Name && other.NewName == image.NewName
+		})
+		if !hasImage(manifests, image) || (hasTwin && isIneffective(r, manifests, image.Name)) {
+			names = append(names, image.Name)
+		}
+	}
+	return names
+}
+
+// isIneffective reports whether the manifests of a request stay the same if the entry with a name sets another tag.
+func isIneffective(r Request, manifests []byte, name string) bool {
+	var o overrides
+	_ = json.Unmarshal(r.Overrides, &o) // the first build has read them
+	o.Images = append(o.Images, types.Image{Name: name, NewTag: "gitopsctr-probe"})
+	r.Overrides, _ = json.Marshal(o) // they were just decoded
+	probed, _, err := build(r)
+	return err == nil && bytes.Equal(probed, manifests)
 }
 
 // hasImage reports whether a field of the manifests has the image that an entry sets.
