@@ -71,9 +71,11 @@ func TestHooksWithoutDeletePermission(t *testing.T) {
 		return r.converge(exit)
 	}
 	release(0, "tag: one, job: one")
-	r.contains(release(0, "tag: two, job: one"), "may not delete the hook Job NS/migrate")
+	r.contains(release(1, "tag: two, job: one"), "run the hook Job NS/migrate", "may not delete the Job of its earlier run")
+	r.tool("kubectl", "", "delete", "job", "migrate", "--namespace", r.namespace)
+	r.contains(r.converge(0), "may not delete the hook ConfigMap NS/settings")
 	r.contains(r.value("settings", "x"), "two")
-	r.contains(release(1, "tag: two, job: two"), "immutable", "may not delete the hook Job NS/migrate")
+	r.wantOnly(jobs, "migrate")
 }
 
 func TestWaitForHooks(t *testing.T) {

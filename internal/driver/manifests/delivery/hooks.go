@@ -10,6 +10,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
@@ -169,9 +170,11 @@ func (r *hookRunner) deleteHook(ctx context.Context, hook manifest.Object, polic
 		return nil
 	}
 	switch err := r.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); {
+	case cluster.IsDenied(err) && hook.RunsOnce() && policy == manifest.BeforeCreation: // an apply would not start it again
+		return &driver.Error{Op: "run the hook " + hook.String(), Detail: "this context may not delete the " + hook.Kind + " of its earlier run",
+			Fix: "grant the delete permission, or delete that " + hook.Kind + " yourself"}
 	case cluster.IsDenied(err):
-		r.out.Warn("this context may not delete the hook %s (%s), so it is updated in place and a finished Job or Pod does not run again; "+
-			"grant the delete permission", hook.ID, policy)
+		r.out.Warn("this context may not delete the hook %s (%s), so it stays; grant the delete permission", hook.ID, policy)
 		return nil
 	case err != nil:
 		return err

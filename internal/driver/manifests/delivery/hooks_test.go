@@ -64,7 +64,7 @@ func TestDeletePoliciesOfHooks(t *testing.T) {
 	again := func(manifest, address, writes string, given func(*fixture)) row {
 		return row{chart: true, deployed: a + manifest, given: given, next: a + manifest + "# changed\n", plan: "create " + address, writes: writes + "; apply ConfigMap a"}
 	}
-	h := configMap(hook("h", always, ""))
+	h, migration := configMap(hook("h", always, "")), job(hook("h", always, ""), "Complete")
 	protect := func(manifest string) func(*fixture) { return func(f *fixture) { f.Edit("kubectl", manifest) } }
 	installs := func(manifests, plan, writes, fails string) row {
 		return row{chart: true, next: manifests, plan: plan, writes: writes, fails: fails}
@@ -78,6 +78,10 @@ func TestDeletePoliciesOfHooks(t *testing.T) {
 		"not without the right":   again(h, "ConfigMap h", "apply ConfigMap h", func(f *fixture) { f.Fail("delete", kubetest.ErrDenied) }),
 		"never a Namespace":       again(namespace(hook("h", always, "")), "Namespace h", "apply Namespace h", nil),
 		"a protected Job":         again(job(hook("h", always, ""), "Complete"), "Job h", "delete Job h; apply Job h", protect(job("h"+kept, "Complete"))),
+		"a Job that may not be deleted": {chart: true, deployed: migration, next: a + migration, plan: "create Job h; create ConfigMap a",
+			given: failing("delete", kubetest.ErrDenied), fails: "run the hook Job h: this context may not delete the Job of its earlier run"},
+		"the same after its success": {chart: true, next: job(hook("h", always, "before-hook-creation,hook-succeeded"), "Complete"), plan: "create Job h",
+			given: failing("delete", kubetest.ErrDenied), writes: "apply Job h", says: "may not delete the hook Job h (hook-succeeded)"},
 		"a failed deletion": {chart: true, deployed: h, next: a + h, plan: "create ConfigMap h; create ConfigMap a", fails: "delete ConfigMap h",
 			given: func(f *fixture) { f.Fail("delete", kubetest.ErrInternal) }},
 		"a Secret that another tool has created": {chart: true, next: secret(hook("h", always, "")), plan: "replace Secret h", writes: "delete Secret h; apply Secret h",
