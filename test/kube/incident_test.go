@@ -16,7 +16,7 @@ func TestForgottenEditsAreNamed(t *testing.T) {
 
 		s.shell("kubectl -n NS rollout pause deployment/web && kubectl -n NS set env deployment/web DEBUG=canary")
 		checked := reader.verify(0)
-		s.set(web("two", "", ""), noWait)
+		s.set(web("one", "", "")+configMap("added", ""), noWait)
 		file := filepath.Join(t.TempDir(), "plan.md")
 		reader.preview(0, "--markdown", file)
 		page, err := os.ReadFile(file)
@@ -30,6 +30,37 @@ func TestForgottenEditsAreNamed(t *testing.T) {
 		s.shell(s.printed(deployed, `kubectl rollout resume .* --context admin`) + " && kubectl -n NS set env deployment/web DEBUG-")
 		s.lacks(spec(s.get(deployments, "web")), "paused")
 		s.lacks(reader.verify(0), "WARN")
+	})
+}
+
+func TestReleaseToAPausedDeployment(t *testing.T) {
+	forEachKind(t, func(t *testing.T, s *subject) {
+		refused := func(tag string) string {
+			s.shell("kubectl -n NS rollout pause deployment/web")
+			s.set(web(tag, "", ""), noWait)
+			out := s.converge(1)
+			s.lacks(spec(s.get(deployments, "web")), "web:"+tag)
+			return out
+		}
+		wantResumed := func(tag string) {
+			s.contains(spec(s.get(deployments, "web")), "web:"+tag)
+			s.lacks(spec(s.get(deployments, "web")), "paused")
+		}
+		s.deploy(web("one", "", ""))
+		first := s.desiredRevision()
+
+		refused("two")
+		s.run(0, repairAction...)
+		wantResumed("two")
+		s.lacks(s.verify(0), "WARN")
+
+		s.shell(s.printed(refused("three"), `kubectl rollout resume .* --context admin`))
+		s.converge(0)
+		wantResumed("three")
+
+		s.shell("kubectl -n NS rollout pause deployment/web")
+		s.rollBack(first)
+		wantResumed("one")
 	})
 }
 

@@ -24,3 +24,18 @@ func TestAdviceForAConflict(t *testing.T) {
 		})
 	})
 }
+
+func TestReleaseToAPausedDeployment(t *testing.T) {
+	deployment := func(spec string) string { return manifestOf("apps/v1 Deployment", "name: web", "spec: {"+spec+"}") }
+	const resume, stays = "kubectl rollout resume deployment/web --namespace shop", "its pods keep the old version"
+	one, two := deployment("template: {spec: {hostname: one}}"), deployment("template: {spec: {hostname: two}}")
+	first, byHand := deployed(one, ""), edited("kubectl-rollout", deployment("paused: true"))
+	resumes := []string{"-  paused: true", "!" + stays}
+	runScenarios(t, deploying, map[string]scenario{
+		"a new template":       {given: given(first, byHand), chart: two, want: []string{"error:", resume, "--reapply", "!wrote:"}},
+		"a reapply":            {given: given(first, byHand), chart: two, unit: with(func(u *driver.Unit) { u.Mode.Reapply = true }), want: resumes},
+		"a rollback":           {given: given(first, deployed(two, ""), byHand), chart: one, unit: with(rolledBack), want: resumes},
+		"a controller's pause": {given: given(first, edited("canary-controller", deployment("paused: true"))), chart: two, want: []string{stays}},
+		"the same template":    {given: given(first, byHand), chart: one + aOne, want: []string{stays}},
+	})
+}

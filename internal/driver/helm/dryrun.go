@@ -128,7 +128,7 @@ func (c *comparer) conflictError(e *effect, conflicts []cluster.Conflict) error 
 	for _, conflict := range conflicts {
 		fields = append(fields, conflict.String())
 	}
-	fix, remedies := conflictRemedy, c.judge.ConflictRemedies()
+	fix, remedies := managed.ConflictAdvice(e.ID, conflicts, c.spec.Cluster.KubeContext, conflictRemedy), c.judge.ConflictRemedies()
 	if e.shared {
 		remedies = nil
 		fix = "set crds to skip if something else manages the definitions, or forceConflicts to true"

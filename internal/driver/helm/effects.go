@@ -264,7 +264,7 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 		c.out.Warn("%s", w.keptSize)
 	}
 	isNewToRelease := e.stored == nil
-	takesFields := len(w.takeover.Adoption.Tools()) > 0 || e.clash != nil
+	takesFields := len(w.takeover.Adoption.Tools()) > 0 || e.clash != nil || w.takeover.Resumes
 	dependsOnLiveObject := isNewToRelease || takesFields || keepsSize
 	if dependsOnLiveObject || c.drifted(ctx, e) {
 		c.compareLive(ctx, e, w)

@@ -8,14 +8,11 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // This file names what an operator has added to an object, for example in an incident. An apply leaves the fields that its manifest
 // lacks, so they are neither drift nor a conflict, and no other check finds them.
-
-var pausedPath = fieldpath.MakePathOrDie("spec", "paused")
 
 // creators are the commands of kubectl that write whole objects, and so own the server's defaults too.
 var creators = []string{"kubectl-client-side-apply", "kubectl-create", "kubectl-expose", "kubectl-replace", "kubectl-run"}
@@ -24,9 +21,8 @@ var creators = []string{"kubectl-client-side-apply", "kubectl-create", "kubectl-
 // values. original is that of a client-side apply, or nil. kubeContext names the cluster in a printed command, and may be "".
 func (t Takeover) EditWarnings(body, original, live *unstructured.Unstructured, kubeContext string) (warnings []string) {
 	id := manifest.IDOf(live)
-	isPaused := id.Is("apps", "Deployment") && FieldAt(live.Object, pausedPath) == true
 	edited := kubectlFields(live)
-	if isPaused { // consoles such as k9s pause a rollout too
+	if isPaused(live) { // consoles such as k9s pause a rollout too
 		edited.Insert(pausedPath)
 	}
 	if edited.Empty() {
@@ -38,10 +34,11 @@ func (t Takeover) EditWarnings(body, original, live *unstructured.Unstructured, 
 	}
 	var names []string
 	for path := range edited.All() {
-		switch {
-		case isPaused && path.Equals(pausedPath):
-			warnings = append(warnings, fmt.Sprintf("%s is paused by %s, which is not in its manifest, so its pods keep the old version; to resume it, run %s",
-				id, path, cluster.Kubectl("rollout resume deployment/"+id.Name, id.Namespace, kubeContext)))
+		switch isPause := path.Equals(pausedPath) && isPaused(live); {
+		case isPause && t.Resumes:
+		case isPause:
+			warnings = append(warnings, fmt.Sprintf("%s is paused by %s, which is not in its manifest, so its pods keep the old version; %s",
+				id, path, resumeAdvice(id, kubeContext)))
 		case hasEffect(path, FieldAt(live.Object, path)):
 			names = append(names, outermostMissing(body, path).String())
 		}

@@ -37,5 +37,6 @@ func (r *ConflictResolver) Prepare(ctx context.Context, body, live *unstructured
 	keptSize = r.keepClaimSize(body, live, t, o.Unchanged)
 	r.clearAccount(ctx, body, live, &t)
 	r.reclaimEdits(ctx, body, live, &t)
+	r.resume(ctx, body, live, &t, o.Unchanged)
 	return t, keptSize
 }

@@ -1,6 +1,11 @@
 package delivery_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
 
 func TestEditsByHandAreNamed(t *testing.T) {
 	const warning = "ConfigMap a has fields that were set with kubectl and are not in its manifest: .data.debug"
@@ -11,5 +16,53 @@ func TestEditsByHandAreNamed(t *testing.T) {
 		"a deployment":         {deployed: a, given: added, next: a, says: warning, omits: "canary"},
 		"a drift check":        {deployed: a, given: added, next: a, run: verify, says: warning, omits: "drifted: true"},
 		"once it is committed": {deployed: a, given: added, next: withKey, run: plan, omits: "with kubectl"},
+	})
+}
+
+func TestReleaseToAPausedDeployment(t *testing.T) {
+	deployment := func(spec string) string { return object("apps/v1", "Deployment", "web", "spec: {"+spec+"}") }
+	const (
+		resume, stays    = "kubectl rollout resume deployment/web --namespace shop --context test", "its pods keep the old version"
+		updated, applied = "update Deployment web", "apply Deployment web"
+	)
+	one, two := deployment("template: {image: one, debug: 'on'}"), deployment("template: {image: two, debug: 'on'}")
+	pausedBy := func(manager string, mode driver.Mode) func(*fixture) {
+		return func(f *fixture) {
+			f.Edit(manager, deployment("paused: true"))
+			f.unit.Mode = mode
+		}
+	}
+	byHand := pausedBy("kubectl-rollout", driver.Mode{})
+	adopting := func(f *fixture) {
+		f.Apply("kubectl", one)
+		byHand(f)
+	}
+	wantPaused := func(want bool) func(*fixture) {
+		return func(f *fixture) {
+			if got := manifest.ValueAt(f.Get("Deployment shop/web").Object, "/spec/paused") == true; got != want {
+				f.t.Errorf("want paused %t, got %t", want, got)
+			}
+		}
+	}
+	runRows(t, map[string]row{
+		"a new image":        {deployed: one, given: byHand, next: two, fails: resume, says: "--reapply", omits: "commit the live values", then: wantPaused(true)},
+		"a removed field":    {deployed: one, given: byHand, next: deployment("template: {image: one}"), fails: resume},
+		"its plan":           {deployed: one, given: byHand, next: two, run: plan, plan: updated, says: "it was paused by hand"},
+		"the first delivery": {given: adopting, next: two, fails: resume},
+		"beside another edit": {deployed: one, next: two, fails: "for the other fields, commit the live values",
+			given: func(f *fixture) { f.Edit("kubectl-edit", deployment("paused: true, template: {image: three}")) }},
+
+		"a reapply": {deployed: one, given: pausedBy("kubectl-rollout", driver.Mode{Reapply: true}), next: two,
+			plan: updated, writes: applied, omits: stays, then: wantPaused(false)},
+		"a rollback": {deployed: two, given: pausedBy("kubectl-rollout", driver.Mode{RolledBack: true}), next: one,
+			plan: updated, writes: "patch Deployment web; " + applied, says: "takes back: .spec.paused", then: wantPaused(false)},
+
+		"a controller's pause": {deployed: one, given: pausedBy("canary-controller", driver.Mode{Reapply: true}), next: two,
+			plan: updated, writes: applied, says: stays, then: wantPaused(true)},
+		"the same template": {deployed: one, given: byHand, next: one + a, plan: "create ConfigMap a", writes: "apply ConfigMap a", says: stays, then: wantPaused(true)},
+		"the manifest pauses it": {deployed: one, given: byHand, next: deployment("paused: true, template: {image: two}"),
+			plan: updated, writes: applied, then: wantPaused(true)},
+		"an adoption without a change": {given: adopting, next: one, run: plan, plan: "import Deployment web", says: stays},
+		"no drift":                     {deployed: one, given: byHand, next: one, run: verify, says: "drifted: false"},
 	})
 }

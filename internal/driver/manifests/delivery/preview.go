@@ -161,7 +161,7 @@ func (v *previewer) recordUpdate(w *write, result managed.ApplyResult) {
 	case w.force || v.spec.Delivery.ForceConflicts:
 		w.Notes = append(w.Notes, "forced: "+cluster.DescribeConflicts(conflicts))
 	default:
-		w.conflict = conflictError(w.ID, conflicts)
+		w.conflict = conflictError(v.spec, w.ID, conflicts)
 		w.conflict.Remedies = v.judge.ConflictRemedies()
 	}
 }
@@ -217,7 +217,7 @@ func (v *previewer) mayReplace(ctx context.Context, w *write) bool {
 // applyError explains a failed apply or dry run.
 func applyError(spec *config.Spec, id manifest.ID, err error) *driver.Error {
 	if conflicts := cluster.Conflicts(err); len(conflicts) > 0 {
-		e := conflictError(id, conflicts)
+		e := conflictError(spec, id, conflicts)
 		e.Err = err
 		return e
 	}
@@ -238,10 +238,10 @@ func applyError(spec *config.Spec, id manifest.ID, err error) *driver.Error {
 	return e
 }
 
-func conflictError(id manifest.ID, conflicts []cluster.Conflict) *driver.Error {
+func conflictError(spec *config.Spec, id manifest.ID, conflicts []cluster.Conflict) *driver.Error {
+	const general = "commit the live values, remove the fields from the manifest, or take them back with delivery.forceConflicts"
 	return &driver.Error{Op: "apply " + id.String(), Detail: "conflict with another field manager: " + cluster.DescribeConflicts(conflicts),
-		Remedies: remedy.ForUnit(remedy.Reapply),
-		Fix:      "commit the live values, remove the fields from the manifest, or take them back with delivery.forceConflicts"}
+		Remedies: remedy.ForUnit(remedy.Reapply), Fix: managed.ConflictAdvice(id, conflicts, spec.Delivery.KubeContext, general)}
 }
 
 func terminating(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil }
