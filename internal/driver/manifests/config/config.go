@@ -31,9 +31,6 @@ type Spec struct {
 // Decode reads an authored or desired spec.
 func Decode(spec *document.Node) Spec {
 	s := document.As[Spec](spec)
-	if !spec.Get("delivery").Has("waitForWorkloads") {
-		s.Delivery.WaitForWorkloads = len(s.Delivery.Wait) == 0
-	}
 	if c := s.Delivery.Cluster; c != nil {
 		s.Delivery.KubeContext = c.KubeContext
 	}
@@ -118,7 +115,7 @@ type Delivery struct {
 	Wait             []Wait                  `json:"wait"`
 	TimeoutSeconds   int                     `json:"timeoutSeconds"`
 	CreateNamespace  bool                    `json:"createNamespace"`
-	WaitForWorkloads bool                    `json:"waitForWorkloads"`
+	WaitForWorkloads *bool                   `json:"waitForWorkloads"` // if it is nil, Wait decides
 	DeletionPolicy   resource.DeletionPolicy `json:"deletionPolicy"`
 	Observer         *Observer               `json:"observer"`
 }

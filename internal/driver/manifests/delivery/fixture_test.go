@@ -80,6 +80,9 @@ type fixture struct {
 	log       bytes.Buffer
 }
 
+// defaultWait is the setting that omits waitForWorkloads, which is otherwise false.
+const defaultWait = "waitForWorkloads: null"
+
 // manager is the field manager of the Unit "app".
 const manager = "gitopsctr-dev-app"
 
@@ -139,6 +142,9 @@ func (f *fixture) spec(manifests, settings string) *document.Node {
 	fields := f.node("{mode: direct, kubeContext: test, prune: true, deletionPolicy: delete, timeoutSeconds: 1, waitForWorkloads: false}")
 	for _, field := range f.node("{" + settings + "}").Fields() {
 		fields = fields.With(field.Key, field.Value)
+	}
+	if strings.Contains(settings, defaultWait) {
+		fields = fields.Without("waitForWorkloads")
 	}
 	spec := f.node(fmt.Sprintf("{materialize: %s, materialization: {digest: %q, metadata: {}}}", materialize, document.SHA256Hex([]byte(manifests))))
 	metadata := config.Metadata{Inventory: kubetest.Parse(f.t, manifests).Inventory()}

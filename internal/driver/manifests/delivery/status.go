@@ -58,7 +58,7 @@ func (c condition) met(live *unstructured.Unstructured) bool {
 		return succeeded(live)
 	case current:
 		return has || rollout.HasStatus(live, status.CurrentStatus)
-	case id.Is("apps", "Deployment", "StatefulSet", "DaemonSet") && strings.EqualFold(value, "True"):
+	case rollsOut(id) && strings.EqualFold(value, "True"):
 		paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
 		return has && (paused || rollout.HasStatus(live, status.CurrentStatus)) // the old pods alone make a Deployment Available
 	}
@@ -68,12 +68,15 @@ func (c condition) met(live *unstructured.Unstructured) bool {
 // purpose returns rollout.Readiness if the condition requires the pods of a workload to be ready.
 func (c condition) purpose(id manifest.ID) rollout.Purpose {
 	name, value, _ := strings.Cut(strings.ToLower(c.Condition), "=")
-	needsPods := name == "current" || name == "ready" || id.Is("apps", "Deployment", "StatefulSet", "DaemonSet")
+	needsPods := name == "current" || name == "ready" || rollsOut(id)
 	if needsPods && cmp.Or(value, "true") == "true" {
 		return rollout.Readiness
 	}
 	return rollout.Condition
 }
+
+// rollsOut reports whether an object replaces its pods in a rollout.
+func rollsOut(id manifest.ID) bool { return id.Is("apps", "Deployment", "StatefulSet", "DaemonSet") }
 
 // succeeded reports whether a Job or Pod has completed successfully.
 func succeeded(live *unstructured.Unstructured) bool {

@@ -37,6 +37,28 @@ func TestWaitsBeforePruning(t *testing.T) {
 	})
 }
 
+func TestWaitEntriesBesideWorkloads(t *testing.T) {
+	deployment := func(name, replicas string) string {
+		return object("apps/v1", "Deployment", name, "spec: {replicas: "+replicas+"}, status: {conditions: [{type: Available, status: 'True'}]}")
+	}
+	stuck, long := deployment("web", "1"), object("batch/v1", "Job", "long", "spec: {}")
+	// beside returns a row that waits for one object, and has a workload that never gets ready.
+	beside := func(resource, workload, field, fails string) row {
+		address := short(kubetest.Parse(t, workload)[0].String())
+		return row{settings: field + ", wait: [{resource: " + resource + ", namespace: shop, condition: Current}]", next: workload,
+			given: func(f *fixture) { f.Apply("admin", a+job("done", "Complete")+deployment("idle", "0")) },
+			plan:  "create " + address, writes: "apply " + address, fails: fails}
+	}
+	runRows(t, map[string]row{
+		"an entry for a ConfigMap":  beside("configmap/a", stuck, defaultWait, "set waitForWorkloads: false"),
+		"for a Job":                 beside("job/done", stuck, defaultWait, "Deployment web to be ready"),
+		"for a Deployment":          beside("deployments.apps/idle", stuck, defaultWait, ""),
+		"any entry beside a Job":    beside("configmap/a", long, defaultWait, ""),
+		"the wait is turned off":    beside("configmap/a", stuck, "waitForWorkloads: false", ""),
+		"it is turned on for a Job": beside("deployment/idle", long, "waitForWorkloads: true", "Job long to be ready"),
+	})
+}
+
 // The autoscaler decides the replicas only if it outlasts the release.
 func TestPruningOfAnAutoscaler(t *testing.T) {
 	web := func(replicas string) string {

@@ -2,22 +2,24 @@ package delivery
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 )
 
 // awaitWorkloads implements delivery.waitForWorkloads. All workloads share one time limit, and the first failure ends the wait.
 func (d *Delivery) awaitWorkloads(ctx context.Context) error {
-	if !d.spec.Delivery.WaitForWorkloads {
-		return nil
-	}
 	var goals []goal
-	for _, o := range d.payload.objects {
+	for _, o := range d.awaitedWorkloads() {
 		known := d.applier.applied[o.Key()] // nil for a Job that ran in an earlier release and deleted itself
-		if known != nil && o.IsWorkload() && !rollout.IsSuspended(known) {
+		if known != nil && !rollout.IsSuspended(known) {
 			goals = append(goals, goal{id: o.ID, name: o.String() + " to be ready", known: known, reached: ready, failed: rollout.HasFailed,
 				timeout: d.waiter.timeout, pointer: "/delivery/waitForWorkloads",
 				fix: "fix the cause or raise delivery.timeoutSeconds; the manifests are applied"})
@@ -27,11 +29,32 @@ func (d *Delivery) awaitWorkloads(ctx context.Context) error {
 		return nil
 	}
 	start := time.Now()
-	if err := d.waiter.await(ctx, rollout.Readiness, goals...); err != nil {
+	err := d.waiter.await(ctx, rollout.Readiness, goals...)
+	if failed, ok := errors.AsType[*driver.Error](err); ok && failed.Fix != "" && len(d.spec.Delivery.Wait) > 0 {
+		failed.Fix += "; to wait only for the entries of delivery.wait, set waitForWorkloads: false"
+	}
+	if err != nil {
 		return err
 	}
 	d.out.Log("all workloads are ready after %s", time.Since(start).Round(time.Second))
 	return nil
+}
+
+// awaitedWorkloads returns the objects that delivery.waitForWorkloads covers. Without that field, an entry of delivery.wait takes the place
+// of the wait for Jobs and Pods, which may run for hours. Only an entry for a Deployment, StatefulSet or DaemonSet ends the whole wait.
+func (d *Delivery) awaitedWorkloads() manifest.Objects {
+	workloads := slices.DeleteFunc(slices.Clone(d.payload.objects), func(o manifest.Object) bool { return !o.IsWorkload() })
+	isForRollout := func(entry config.Wait) bool {
+		id, err := condition(entry).lookup(d.cluster, "") // awaitConditions has reported an error
+		return err == nil && rollsOut(id)
+	}
+	switch explicit, entries := d.spec.Delivery.WaitForWorkloads, d.spec.Delivery.Wait; {
+	case explicit != nil && *explicit, explicit == nil && len(entries) == 0:
+		return workloads
+	case explicit != nil, slices.ContainsFunc(entries, isForRollout):
+		return nil
+	}
+	return slices.DeleteFunc(workloads, manifest.Object.RunsOnce)
 }
 
 // newWatcher returns the Watcher for the waits of a release or teardown. It must be called before the first write.
