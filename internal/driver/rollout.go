@@ -7,4 +7,6 @@ type RolloutRules struct {
 	Policy resource.Rollout
 	// PublicLog is set if anyone can read the Unit's Log.
 	PublicLog bool
+	// CommandFollows, if set, reports whether a Command Unit runs after the Unit. It may replace the pods that a deployment cannot.
+	CommandFollows func() bool
 }

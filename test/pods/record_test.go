@@ -40,7 +40,9 @@ func record(n *namespace, name string, s scenario) {
 	}
 	if s.good != "" {
 		apply(s.good)
-		n.tool("kubectl", s.good, "rollout", "status", "--filename=-")
+		if !strings.Contains(s.good, onDelete) { // kubectl refuses that strategy, so the step "then" waits
+			n.tool("kubectl", s.good, "rollout", "status", "--filename=-")
+		}
 	}
 	if s.bad != "" {
 		apply(s.bad)

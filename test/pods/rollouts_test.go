@@ -2,6 +2,7 @@ package pods
 
 import (
 	"cmp"
+	"maps"
 	"os"
 	"strings"
 	"testing"
@@ -83,7 +84,9 @@ func scenarios() map[string]scenario {
 
 func TestRollouts(t *testing.T) {
 	t.Parallel()
-	for name, s := range scenarios() {
+	all := scenarios()
+	maps.Copy(all, onDeleteScenarios())
+	for name, s := range all {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if *recordings != "" {

@@ -120,7 +120,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(*report.Expl
 	u.Mode.AcceptNewResult = t.Accept
 	u.Mode.Rebuild = t.Rebuild
 	u.Mode.Replace = t.Replace
-	u.Rollout = driver.RolloutRules{Policy: w.execution.Rollout, PublicLog: e.PublicLog}
+	u.Rollout = w.rolloutRules(t)
 	u.Checkout.Repository = e.Repository
 	u.Journal = cmp.Or(t.journal, w.newJournal(t, ""))
 	if err := w.attachHistory(t, &u); err != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"helm.sh/helm/v4/pkg/kube"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/resource"
 	"k8s.io/client-go/kubernetes/scheme"
 	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
@@ -67,6 +68,10 @@ func (w observingWaiter) observe(purpose rollout.Purpose, method waitMethod, obj
 	for _, info := range objects {
 		ids = append(ids, w.client.idOf(info))
 	}
+	objects = objects.Filter(func(info *resource.Info) bool {
+		live, _ := info.Object.(*unstructured.Unstructured) // Helm has replaced the manifest with the server's response
+		return !rollout.IsOnDelete(live)
+	})
 	return w.client.watcher.Await(w.client.ctx, rollout.Wait{For: purpose, Objects: ids, Timeout: timeout,
 		Run: func(ctx context.Context, left time.Duration) error { return w.call(ctx, method, objects, left) }})
 }

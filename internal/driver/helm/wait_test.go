@@ -47,6 +47,16 @@ func TestWaitReadsEightWorkloadsAtOnce(t *testing.T) {
 	}
 }
 
+func TestWaitForOnDelete(t *testing.T) {
+	const briefly, strategy = "wait: true, timeoutSeconds: 1", "updateStrategy: {type: OnDelete}"
+	agent := manifestOf("apps/v1 DaemonSet", "name: agent", "spec: {"+strategy+"}\nstatus: {desiredNumberScheduled: 1, currentNumberScheduled: 1, numberAvailable: 1}")
+	store := manifestOf("apps/v1 StatefulSet", "name: db", "spec: {replicas: 1, selector: {matchLabels: {a: b}}, "+strategy+"}")
+	runScenarios(t, deploying, map[string]scenario{
+		"an outdated pod": {chart: agent, fields: "wait: true", want: []string{"WARN    DaemonSet shop/agent keeps 1 of 1 pod", "revisions: deployed."}},
+		"no pod":          {chart: store, fields: briefly, want: []string{"error:", "the pods of StatefulSet shop/db did not run", "revisions: failed."}},
+	})
+}
+
 func TestWaitSkipsACustomResourceThatWasNotReady(t *testing.T) {
 	const waits, briefly = "wait: true", "wait: true, timeoutSeconds: 1"
 	var (

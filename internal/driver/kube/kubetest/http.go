@@ -134,6 +134,7 @@ var builtIn = []resourceType{
 	{"v1", "Pod", "pods", true},
 	{"apps/v1", "Deployment", "deployments", true},
 	{"apps/v1", "StatefulSet", "statefulsets", true},
+	{"apps/v1", "DaemonSet", "daemonsets", true},
 	{"batch/v1", "Job", "jobs", true},
 	{"batch/v1", "CronJob", "cronjobs", true},
 	{"v1", "ResourceQuota", "resourcequotas", true},

@@ -3,6 +3,7 @@ package rollout
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -28,15 +29,25 @@ func (f *Failure) Around(outcome string) string {
 	return strings.Join(slices.Concat(f.causes, []string{outcome}, f.notes), "; ")
 }
 
-// A PolicyError is the error of a workload that fails a rule of the policy.
+// A PolicyError is the error of a workload that fails a rule of the policy, or the rules for OnDelete.
 type PolicyError struct {
 	workload manifest.ID
 	text     string
 	// culprit is nil if no single container is to blame.
 	culprit *container
+	// period is the time for which the rule wants containers to run, or 0.
+	period time.Duration
 }
 
 func (v *PolicyError) Error() string { return v.text }
+
+// progress returns the log line of a wait that would end with this error if its time were over.
+func (v *PolicyError) progress() string {
+	if v.period == 0 {
+		return "waiting for the pods of " + v.workload.String() + " to run"
+	}
+	return "waiting for " + v.workload.String() + " to run for " + v.period.String() + " without a restart"
+}
 
 // hookNotes says what becomes of the hooks that have not succeeded.
 func hookNotes(hooks []workload) (notes []string) {

@@ -55,7 +55,7 @@ func (f *findings) update(ctx context.Context, w workload, at moment) {
 
 // causesOf returns the problems of a workload's pods, or the reason why it cannot create any.
 func (f *findings) causesOf(ctx context.Context, w workload) []cause {
-	causes := append(blockingPods(w), f.causesOfPods(ctx, w.podsOfOwner())...)
+	causes := slices.Concat(blockingPods(w), f.causesOfPods(ctx, w.podsOfOwner()), outdatedCauses(w))
 	if slices.ContainsFunc(causes, func(c cause) bool { return !c.provisional }) {
 		return causes
 	}

@@ -31,6 +31,10 @@ func (w *Watcher) read(ctx context.Context, objects []manifest.ID) []workload {
 		})
 	}
 	_ = group.Wait() // each workload has its own error
+	for i, of := range all {
+		w.exemptions.update(of)
+		all[i] = w.exemptions.separate(of)
+	}
 	return all
 }
 
@@ -38,7 +42,7 @@ func (w *Watcher) readWorkload(ctx context.Context, id manifest.ID) workload {
 	live, err := w.server.Get(ctx, id)
 	found := workload{id: id, live: live, owner: live, before: w.before[id.Key()], err: err}
 	switch {
-	case live == nil, found.isDone() && id.IsJob():
+	case live == nil, id.IsJob() && found.isDone():
 		return found
 	case id.Kind == "Pod":
 		found.pods = []*corev1.Pod{as[corev1.Pod](live.Object)}

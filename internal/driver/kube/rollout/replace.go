@@ -86,7 +86,7 @@ func nextToReplace(w workload) *corev1.Pod {
 		byName[pod.Name] = pod
 	}
 	for i := range int(*set.Spec.Replicas) {
-		switch pod := byName[fmt.Sprintf("%s-%d", set.Name, firstOrdinal(set)+i)]; {
+		switch pod := byName[replicaName(set, i)]; {
 		case pod != nil && blocksUpdate(set, pod):
 			return pod
 		case pod == nil, !isHealthy(pod):

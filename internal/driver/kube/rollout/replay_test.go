@@ -161,15 +161,19 @@ func (r *replay) Patch(ctx context.Context, id manifest.ID, patch []byte) error 
 
 // driverWait stands in for a driver's wait. It fails when Helm's would: for a failed workload, and for a StatefulSet with a crash loop.
 func (r *replay) driverWait(ctx context.Context, left time.Duration) error {
+	skipped := r.objects(IsOnDelete)
+	isAwaitedStatefulSet := func(owner *metav1.OwnerReference) bool {
+		return owner.Kind == "StatefulSet" && !slices.ContainsFunc(skipped, func(o *unstructured.Unstructured) bool { return o.GetUID() == owner.UID })
+	}
 	for deadline := time.Now().Add(left); time.Now().Before(deadline) && ctx.Err() == nil; time.Sleep(499 * time.Millisecond) {
 		failed := r.objects(func(o *unstructured.Unstructured) bool {
-			counts := isDeclared(o) || metav1.GetControllerOf(o).Kind == "StatefulSet"
+			counts := isDeclared(o) || isAwaitedStatefulSet(metav1.GetControllerOf(o))
 			return counts && HasStatus(o, status.FailedStatus)
 		})
 		if len(failed) > 0 {
 			return errors.New("the driver gave up")
 		}
-		if len(r.objects(func(o *unstructured.Unstructured) bool { return isDeclared(o) && !isDone(o) })) == 0 {
+		if len(r.objects(func(o *unstructured.Unstructured) bool { return isDeclared(o) && !IsOnDelete(o) && !isDone(o) })) == 0 {
 			return nil
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -47,6 +48,7 @@ type Wait struct {
 	Objects []manifest.ID
 	Timeout time.Duration
 	// Run waits until the objects have their state, one has failed, ctx ends or the time left is over. It may be called again after an error.
+	// For Readiness, it skips the workloads for which IsOnDelete is true.
 	Run func(ctx context.Context, left time.Duration) error
 }
 
@@ -57,14 +59,16 @@ type Watcher struct {
 	policy  resource.Rollout
 	before  map[manifest.Key]*unstructured.Unstructured
 	// uptimes outlast a wait, so that several waits share one period of policy.StableSeconds.
-	uptimes uptimes
+	uptimes    uptimes
+	exemptions exemptions
 }
 
 // NewWatcher returns the Watcher of a release.
 func NewWatcher(c *cluster.Cluster, r Release) *Watcher { return newWatcher(apiServer{c}, r) }
 
 func newWatcher(s server, r Release) *Watcher {
-	w := &Watcher{server: s, release: r, policy: r.Rules.Policy, before: map[manifest.Key]*unstructured.Unstructured{}, uptimes: uptimes{}}
+	w := &Watcher{server: s, release: r, policy: r.Rules.Policy, before: map[manifest.Key]*unstructured.Unstructured{}, uptimes: uptimes{},
+		exemptions: exemptions{commandFollows: r.Rules.CommandFollows, wasFailing: map[types.UID]bool{}}}
 	for _, live := range r.Before {
 		w.before[manifest.IDOf(live).Key()] = live
 	}

@@ -19,10 +19,14 @@ func (u uptimes) update(all []workload) {
 	}
 }
 
+func (u uptimes) hasRunFor(c container, period time.Duration) bool {
+	return c.isRunning() && time.Since(u[c.run()]) >= period
+}
+
 // verdict returns nil if a workload is ready, and its new containers have run for the period.
 func (u uptimes) verdict(w workload, period time.Duration) *PolicyError {
 	if w.err != nil {
-		return &PolicyError{workload: w.id, text: fmt.Sprintf("the pods of %s could not be read: %v", w.id, w.err)}
+		return &PolicyError{workload: w.id, period: period, text: fmt.Sprintf("the pods of %s could not be read: %v", w.id, w.err)}
 	}
 	if !w.keepsRunning() {
 		return nil
@@ -31,14 +35,13 @@ func (u uptimes) verdict(w workload, period time.Duration) *PolicyError {
 	for _, c := range w.containers() {
 		// A restarted container counts as new. Otherwise a failed release would pass when it is repeated between two crashes.
 		isNew := !ranBefore || c.RestartCount > 0
-		isStable := c.isRunning() && time.Since(u[c.run()]) >= period
-		if isNew && c.keepsRunning && !isStable {
-			return &PolicyError{workload: w.id, culprit: &c,
+		if isNew && c.keepsRunning && !u.hasRunFor(c, period) {
+			return &PolicyError{workload: w.id, culprit: &c, period: period,
 				text: fmt.Sprintf("container %s of %s did not run for %s without a restart (policy.rollout.stableSeconds)", c.Name, w.id, period)}
 		}
 	}
 	if !w.isDone() {
-		return &PolicyError{workload: w.id, text: w.id.String() + " did not stay ready (policy.rollout.stableSeconds)"}
+		return &PolicyError{workload: w.id, period: period, text: w.id.String() + " did not stay ready (policy.rollout.stableSeconds)"}
 	}
 	return nil
 }

@@ -55,10 +55,22 @@ func (w *watch) decide(ctx context.Context) error {
 	if w.wait.For != Readiness {
 		return w.runOnce(ctx, w.wait.Timeout)
 	}
-	if err := w.awaitReadiness(ctx); err != nil || w.policy.StableSeconds == 0 {
+	judgesPods := w.policy.StableSeconds > 0 || slices.ContainsFunc(w.wait.Objects, hasUpdateStrategy)
+	if err := w.awaitReadiness(ctx); err != nil || !judgesPods {
 		return err
 	}
-	return w.awaitStability(ctx)
+	if err := w.awaitStability(ctx); err != nil {
+		return err
+	}
+	for _, of := range w.awaited {
+		if !includes(w.release.Objects, of.id) {
+			continue
+		}
+		for _, warning := range outdatedWarnings(of) {
+			w.release.Warn(warning)
+		}
+	}
+	return nil
 }
 
 // awaitReadiness runs the driver's wait, and repeats it if a passing failure may have ended it.
@@ -89,7 +101,7 @@ func (w *watch) hasPassingFailure(of workload) bool {
 	}
 	// Helm gives up on these kinds at the first crash loop of any pod.
 	failsWithItsPods := of.id.Is("apps", "StatefulSet", "ReplicaSet") || of.id.Is("", "Pod")
-	if !failsWithItsPods || of.isDone() {
+	if !failsWithItsPods || IsOnDelete(of.live) || of.isDone() {
 		return false
 	}
 	return slices.ContainsFunc(containersOf(of.pods...), func(c container) bool {
@@ -117,22 +129,22 @@ func (w *watch) runOnce(ctx context.Context, left time.Duration) error {
 	}
 }
 
-// awaitStability waits until the new containers have run for policy.StableSeconds. Those that run at the deadline may complete that time.
+// awaitStability waits until the pods of the workloads with OnDelete run, and all new containers have run for policy.StableSeconds. Those
+// that run at the deadline may complete their time.
 func (w *watch) awaitStability(ctx context.Context) error {
-	period := time.Duration(w.policy.StableSeconds) * time.Second
 	for isLast := false; ; {
 		if verdict := w.inspect(ctx); verdict != nil {
 			return verdict
 		}
-		verdict := w.firstUnstable(period)
+		verdict := w.firstUnstable()
 		switch {
 		case verdict == nil:
 			return context.Cause(ctx)
 		case isLast:
 			return verdict
 		}
-		w.out.once(fmt.Sprintf("waiting for %s to run for %s without a restart", verdict.workload, period))
-		isLast = time.Since(w.deadline) > period
+		w.out.once(verdict.progress())
+		isLast = time.Since(w.deadline) > verdict.period
 		if err := pause.For(ctx, judgeEvery); err != nil {
 			return err
 		}
@@ -140,9 +152,13 @@ func (w *watch) awaitStability(ctx context.Context) error {
 }
 
 // firstUnstable returns the PolicyError that the first workload would get if the time were over, or nil if all are stable.
-func (w *watch) firstUnstable(period time.Duration) *PolicyError {
+func (w *watch) firstUnstable() *PolicyError {
+	period := time.Duration(w.policy.StableSeconds) * time.Second
 	for _, of := range w.awaited {
-		if w.isUnreadable(of) {
+		if verdict := w.onDeleteVerdict(of); verdict != nil {
+			return verdict
+		}
+		if period == 0 || w.isUnreadable(of) {
 			continue
 		}
 		if verdict := w.uptimes.verdict(of, period); verdict != nil {

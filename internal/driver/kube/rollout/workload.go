@@ -21,11 +21,18 @@ type workload struct {
 	// owner is live, or the current ReplicaSet of a Deployment. pods are those of all revisions.
 	owner *unstructured.Unstructured
 	pods  []*corev1.Pod
+	// exempt are further pods, which are not judged. See exemptions.
+	exempt []*corev1.Pod
 	// err is set if the reading is incomplete.
 	err error
 }
 
-func (w workload) isDone() bool { return isDone(w.live) }
+func (w workload) isDone() bool {
+	if IsOnDelete(w.live) {
+		return w.podsRun()
+	}
+	return isDone(w.live)
+}
 
 // isDone reports whether a workload is known to be ready or complete. kstatus alone would count a running Job and a failed Pod.
 func isDone(live *unstructured.Unstructured) bool {
@@ -36,6 +43,8 @@ func isDone(live *unstructured.Unstructured) bool {
 		return manifest.String(live, "status", "completionTime") != ""
 	case live.GetKind() == "Pod":
 		return isHealthy(as[corev1.Pod](live.Object))
+	case IsOnDelete(live):
+		return hasCurrentStatus(live) && missingPods(live) <= 0
 	}
 	return HasStatus(live, status.CurrentStatus)
 }
@@ -114,13 +123,18 @@ func (w workload) isObserved() bool {
 	return !found || observed >= w.live.GetGeneration()
 }
 
-// isCurrent reports whether a pod belongs to the workload's newest revision, and has not been evicted or deleted. All pods of a Job count.
-func (w workload) isCurrent(pod *corev1.Pod) bool {
+// isActive reports whether a pod belongs to the owner of an observed workload, and has not been evicted or deleted.
+func (w workload) isActive(pod *corev1.Pod) bool {
 	isGone := pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
+	return !isGone && w.isObserved() && metav1.IsControlledBy(pod, w.owner)
+}
+
+// isCurrent reports whether a pod is active and belongs to the workload's newest revision. All pods of a Job count.
+func (w workload) isCurrent(pod *corev1.Pod) bool {
 	switch {
 	case w.id.Kind == "Pod", w.id.IsJob():
 		return true
-	case isGone, !w.isObserved(), !metav1.IsControlledBy(pod, w.owner):
+	case !w.isActive(pod):
 		return false
 	case w.id.Kind == "StatefulSet":
 		return pod.Labels[appsv1.StatefulSetRevisionLabel] == manifest.String(w.live, "status", "updateRevision")
@@ -138,9 +152,9 @@ func (w workload) podsOfOwner() []*corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(w.pods), func(pod *corev1.Pod) bool { return !metav1.IsControlledBy(pod, w.owner) })
 }
 
-// containers returns those of the current pods, beginning with the newest pod.
+// containers returns those of the current and the outdated pods, beginning with the newest pod.
 func (w workload) containers() []container {
-	pods := slices.DeleteFunc(slices.Clone(w.pods), func(pod *corev1.Pod) bool { return !w.isCurrent(pod) })
+	pods := slices.DeleteFunc(slices.Clone(w.pods), func(pod *corev1.Pod) bool { return !w.isCurrent(pod) && !w.isOutdated(pod) })
 	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return b.CreationTimestamp.Compare(a.CreationTimestamp.Time) })
 	return containersOf(pods...)
 }

@@ -56,8 +56,8 @@ func (c condition) met(live *unstructured.Unstructured) bool {
 	switch current := strings.EqualFold(name, "Current"); {
 	case current && id.IsJob(): // kstatus is satisfied as soon as a Job starts
 		return succeeded(live)
-	case current:
-		return has || rollout.HasStatus(live, status.CurrentStatus)
+	case current: // the Watcher judges the pods of a workload with OnDelete
+		return has || rollout.IsOnDelete(live) || rollout.HasStatus(live, status.CurrentStatus)
 	case rollsOut(id) && strings.EqualFold(value, "True"):
 		paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
 		return has && (paused || rollout.HasStatus(live, status.CurrentStatus)) // the old pods alone make a Deployment Available

@@ -59,6 +59,19 @@ func TestWaitEntriesBesideWorkloads(t *testing.T) {
 	})
 }
 
+func TestWaitForOnDelete(t *testing.T) {
+	agent := func(available string) string {
+		return object("apps/v1", "DaemonSet", "agent", "spec: {updateStrategy: {type: OnDelete}}, "+
+			"status: {desiredNumberScheduled: 1, currentNumberScheduled: 1, numberAvailable: "+available+"}")
+	}
+	const created, applied, kept = "create DaemonSet agent", "apply DaemonSet agent", "DaemonSet agent keeps 1 of 1 pod at an earlier revision"
+	runRows(t, map[string]row{
+		"an outdated pod": {settings: defaultWait, next: agent("1"), plan: created, writes: applied, says: kept},
+		"with an entry":   {settings: "wait: [{resource: daemonset/agent, namespace: shop, condition: Current}]", next: agent("1"), plan: created, writes: applied, says: kept},
+		"it is down":      {settings: defaultWait, next: agent("0"), plan: created, writes: applied, fails: "the pods of DaemonSet agent did not run within 1s"},
+	})
+}
+
 // The autoscaler decides the replicas only if it outlasts the release.
 func TestPruningOfAnAutoscaler(t *testing.T) {
 	web := func(replicas string) string {
