@@ -14,7 +14,7 @@ type Failure struct {
 	// Err is the error of Wait.Run, or a *Verdict.
 	Err           error
 	causes, notes []string
-	// preexisting is set if only workloads are to blame that were not ready before, and that the release has not changed.
+	// preexisting is set if only workloads or pods are to blame that were not ready before, and that the release has not changed.
 	preexisting bool
 }
 

@@ -37,7 +37,7 @@ func TestOnDelete(t *testing.T) {
 	)
 	sets, daemons, unreadable := ofKind("StatefulSet"), ofKind("DaemonSet"), failing("pods", kubetest.ErrDenied)
 	runRows(t, map[string]row{
-		"a StatefulSet that never starts": {never, generated, sets, list(setIsDown, "result: .*ErrImageNeverPull", "took 5m")},
+		"a StatefulSet that never starts": {never, generated, sets, list(setIsDown, "result: .*ErrImageNeverPull", "took 5m", "preexisting: false")},
 		"with all rules off":              {never, allZero, sets, list(setIsDown)},
 		"a DaemonSet that never starts":   {never, allZero, daemons, list(agentIsDown)},
 		"a new pod before a Command":      {never, allZero, both(sets, commandFollows(true)), list(setIsDown)},
@@ -73,14 +73,14 @@ func TestOutdatedPods(t *testing.T) {
 		"not of another Unit": {kept, allZero, func(s *situation) { s.release.Objects = nil }, list(succeeds, "!WARN")},
 
 		"those of a StatefulSet crash": {crashing, generated, both(ofKind("StatefulSet"), commandFollows(false)),
-			list("result: .*exit code 1.*kubectl delete pod --namespace shop db-0", "> output of app", "!blocks the update", noDeletion)},
-		"those of a DaemonSet crash": {crashing, allZero, ofKind("DaemonSet"), list("result: .*kubectl delete pod --namespace shop agent-", noDeletion)},
+			list("result: .*exit code 1.*kubectl delete pod --namespace shop db-0", "> output of app", "!blocks the update", "preexisting: true", noDeletion)},
+		"those of a DaemonSet crash": {crashing, allZero, ofKind("DaemonSet"), list("result: .*kubectl delete pod --namespace shop agent-", "preexisting: true", noDeletion)},
 		"a Command may replace them": {crashing, generated, commandFollows(true), list(succeeds, `took \ds`, noDeletion,
 			"WARN StatefulSet shop/db has pods that were failing.*: db-0", "WARN DaemonSet shop/agent has pods that were failing")},
 		"one fails only after the release": {kept, generated, both(commandFollows(true), func(s *situation) {
 			pod := s.objectsAt(-1, func(o *unstructured.Unstructured) bool { return o.GetName() == "db-0" })[0].DeepCopy()
 			pod.Object["status"] = map[string]any{"phase": "Pending"}
 			s.states = append(s.states, state{at: time.Since(s.zero) + 5*time.Second, object: pod})
-		}), list("result: .*the pods of StatefulSet shop/db did not run")},
+		}), list("result: .*the pods of StatefulSet shop/db did not run", "preexisting: false")},
 	})
 }

@@ -18,33 +18,27 @@ func (w workload) isOutdated(pod *corev1.Pod) bool {
 	return IsOnDelete(w.live) && w.isActive(pod) && !w.isCurrent(pod)
 }
 
-// exemptions finds the outdated pods that were failing before the release, and that a later Command may replace. If they failed the
-// release, that Command would not run, and no fix or rollback would ever reach them.
-type exemptions struct {
-	// commandFollows may be nil. See driver.RolloutRules.
-	commandFollows func() bool
-	// wasFailing has the state of each outdated pod at its first reading.
-	wasFailing map[types.UID]bool
-}
+// oldFailures says of each outdated pod whether it was failing before the release. Its first reading shows that, because the release has
+// not changed it.
+type oldFailures map[types.UID]bool
 
-// update records the outdated pods that are read for the first time.
-func (e exemptions) update(w workload) {
+func (f oldFailures) update(w workload) {
 	for _, pod := range w.pods {
-		if _, wasRead := e.wasFailing[pod.UID]; wasRead || !w.isOutdated(pod) {
+		if _, wasRead := f[pod.UID]; wasRead || !w.isOutdated(pod) {
 			continue
 		}
 		// Without a probe, a container is ready between its crashes.
 		hasRestarted := slices.ContainsFunc(containersOf(pod), func(c container) bool { return c.RestartCount > 0 })
-		e.wasFailing[pod.UID] = hasRestarted || w.isFailing(pod)
+		f[pod.UID] = hasRestarted || w.isFailing(pod)
 	}
 }
 
-// separate returns the workload with the exempt pods removed from its pods.
-func (e exemptions) separate(w workload) workload {
+// exempt returns the workload with those pods moved from its pods to its exempt ones.
+func (f oldFailures) exempt(w workload) workload {
 	var judged []*corev1.Pod
+	w.exempt = slices.Clone(w.exempt)
 	for _, pod := range w.pods {
-		mayBeReplaced := e.wasFailing[pod.UID] && w.isOutdated(pod) && e.commandFollows != nil && e.commandFollows()
-		if mayBeReplaced {
+		if f[pod.UID] && w.isOutdated(pod) {
 			w.exempt = append(w.exempt, pod)
 		} else {
 			judged = append(judged, pod)
@@ -52,6 +46,24 @@ func (e exemptions) separate(w workload) workload {
 	}
 	w.pods = judged
 	return w
+}
+
+// explain reports whether a workload fails the wait only because of those pods. verdict may be nil.
+func (f oldFailures) explain(w workload, verdict *PolicyError) bool {
+	if verdict != nil && verdict.workload == w.id && verdict.culprit != nil {
+		return f[verdict.culprit.pod.UID]
+	}
+	return !w.isDone() && f.exempt(w).isDone()
+}
+
+// withExemptions returns a workload whose old failures are exempt if a later Command may replace them. If they failed the release, that
+// Command would not run, and no fix or rollback would ever reach them.
+func (w *Watcher) withExemptions(of workload) workload {
+	lenient, commandFollows := w.oldFailures.exempt(of), w.release.Rules.CommandFollows
+	if len(lenient.exempt) == 0 || commandFollows == nil || !commandFollows() {
+		return of
+	}
+	return lenient
 }
 
 // outdatedCauses returns a cause for each failing pod that the release cannot replace.

@@ -32,8 +32,8 @@ func (w *Watcher) read(ctx context.Context, objects []manifest.ID) []workload {
 	}
 	_ = group.Wait() // each workload has its own error
 	for i, of := range all {
-		w.exemptions.update(of)
-		all[i] = w.exemptions.separate(of)
+		w.oldFailures.update(of)
+		all[i] = w.withExemptions(of)
 	}
 	return all
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -59,8 +58,8 @@ type Watcher struct {
 	policy  resource.Rollout
 	before  map[manifest.Key]*unstructured.Unstructured
 	// uptimes outlast a wait, so that several waits share one period of policy.StableSeconds.
-	uptimes    uptimes
-	exemptions exemptions
+	uptimes     uptimes
+	oldFailures oldFailures
 }
 
 // NewWatcher returns the Watcher of a release.
@@ -68,7 +67,7 @@ func NewWatcher(c *cluster.Cluster, r Release) *Watcher { return newWatcher(apiS
 
 func newWatcher(s server, r Release) *Watcher {
 	w := &Watcher{server: s, release: r, policy: r.Rules.Policy, before: map[manifest.Key]*unstructured.Unstructured{}, uptimes: uptimes{},
-		exemptions: exemptions{commandFollows: r.Rules.CommandFollows, wasFailing: map[types.UID]bool{}}}
+		oldFailures: oldFailures{}}
 	for _, live := range r.Before {
 		w.before[manifest.IDOf(live).Key()] = live
 	}

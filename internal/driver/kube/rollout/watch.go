@@ -233,8 +233,9 @@ func (w *watch) explain(ctx context.Context, err error) *Failure {
 		failure.notes = append(hookNotes(awaited), failure.notes...)
 		return failure
 	}
-	isBroken := func(of workload) bool { return !of.staysUnready() && w.isToBlame(of, verdict) }
-	failure.preexisting = slices.ContainsFunc(awaited, workload.staysUnready) && !slices.ContainsFunc(awaited, isBroken)
+	failedBefore := func(of workload) bool { return of.staysUnready() || w.oldFailures.explain(of, verdict) }
+	isBroken := func(of workload) bool { return !failedBefore(of) && w.isToBlame(of, verdict) }
+	failure.preexisting = slices.ContainsFunc(awaited, failedBefore) && !slices.ContainsFunc(awaited, isBroken)
 	return failure
 }
 

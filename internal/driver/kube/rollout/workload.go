@@ -21,7 +21,7 @@ type workload struct {
 	// owner is live, or the current ReplicaSet of a Deployment. pods are those of all revisions.
 	owner *unstructured.Unstructured
 	pods  []*corev1.Pod
-	// exempt are further pods, which are not judged. See exemptions.
+	// exempt are further pods, which are not judged. See Watcher.withExemptions.
 	exempt []*corev1.Pod
 	// err is set if the reading is incomplete.
 	err error
