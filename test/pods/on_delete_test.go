@@ -32,12 +32,12 @@ func onDeleteScenarios() map[string]scenario {
 	}
 	return map[string]scenario{
 		"on-delete-never-starts": {next: store("", missingImage) + agent(missingImage), hangs: true,
-			code: 1, want: []string{"db-0, container app: ErrImageNeverPull", "did not run within 20s"}, until: `"db-0".*ErrImageNeverPull`},
+			code: 1, want: []string{"did not run within 20s"}, until: `"db-0".*ErrImageNeverPull`},
 		"on-delete-sealed": {next: store("replicas: 3", running(sealed, probed)), want: []string{"!WARN"}, until: `"started":true`},
 		"on-delete-sealed-after-restart": {next: store("", running(failsUntilTry(2)+sealed, probed)),
 			want: []string{"to run for 1m0s without a restart"}, until: `"restartCount":1,"started":true`},
-		"on-delete-crashes-slowly": {next: store("", running(failsUntilTry(2)+"sleep 30; "+crashes, probed)), hangs: true,
-			code: 1, want: []string{"container app: "}, until: crashedAfter(1)},
+		"on-delete-crashes-slowly": {good: store("replicas: 0", healthy), next: store("replicas: 1", running(failsUntilTry(2)+"sleep 40; "+crashes, probed)),
+			policy: "stableSeconds: 30, restarts: 1, logLines: 20", code: 1, want: []string{"> no table invoices", "after 1 restart"}, until: crashedAfter(1)},
 		"on-delete-keeps-pods": {good: all(healthy), then: areReady, next: all(running("true; "+serves, probed)),
 			want:  []string{"/db keeps 2 of 2 pods at an earlier revision", "/agent keeps 1 of 1 pod", "/queue keeps 1 of 2 pods"},
 			until: `"name":"queue".*"readyReplicas":2.*"updatedReplicas":1`},

@@ -34,7 +34,7 @@ func (f *findings) update(ctx context.Context, w workload, at moment) {
 	if w.live == nil || (at == whileWaiting && !w.isObserved()) {
 		return
 	}
-	if w.isDone() {
+	if w.isDone() && !w.mayBeInCrashLoop() {
 		delete(f.causes, w.id)
 		return
 	}

@@ -98,6 +98,11 @@ func (w workload) isFailing(pod *corev1.Pod) bool {
 	return !isRunning(pod) || slices.ContainsFunc(containersOf(pod), container.isFailing)
 }
 
+// mayBeInCrashLoop reports whether a workload with OnDelete has a container that has not become ready since its restart.
+func (w workload) mayBeInCrashLoop() bool {
+	return IsOnDelete(w.live) && slices.ContainsFunc(w.containers(), container.isFailing)
+}
+
 // onDeleteVerdict returns nil if the pods of a workload with OnDelete run, or if the workload is known to have another strategy.
 func (w *watch) onDeleteVerdict(of workload) *PolicyError {
 	switch {

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -53,9 +54,10 @@ func TestOnDelete(t *testing.T) {
 		"a sealed store":                 {sealed, generated, nil, list(succeeds, `took \d+s`, "!WARN", "!CAUSE")},
 		"it lacks parallel pods":         {sealed, allZero, setting("StatefulSet", "spec.podManagementPolicy", "Parallel"), list(setIsDown)},
 		"no replicas":                    {sealed, allZero, setting("StatefulSet", "spec.replicas", int64(0)), list(succeeds, "!WARN")},
-		"a sealed store that restarted":  {"on-delete-sealed-after-restart", generated, nil, list(succeeds, "took 1m")},
+		"a sealed store that restarted":  {"on-delete-sealed-after-restart", generated, nil, list(succeeds, "took 1m", "CAUSE .*restarted after Error, exit code 1")},
 		"its minute ends after the time": {"on-delete-sealed-after-restart", generated, within(30 * time.Second), list(succeeds, "took 1m")},
 		"a slow crash loop":              {"on-delete-crashes-slowly", generated, nil, list(setIsDown, "> output of app")},
+		"its restarts count":             {"on-delete-crashes-slowly", resource.Rollout{Restarts: 1}, nil, list("result: .*exited again after 1 restart")},
 	})
 }
 
