@@ -57,7 +57,7 @@ func TestOnDelete(t *testing.T) {
 		"a sealed store that restarted":  {"on-delete-sealed-after-restart", generated, nil, list(succeeds, "took 1m", "CAUSE .*restarted after Error, exit code 1")},
 		"its minute ends after the time": {"on-delete-sealed-after-restart", generated, within(30 * time.Second), list(succeeds, "took 1m")},
 		"a slow crash loop":              {"on-delete-crashes-slowly", generated, nil, list(setIsDown, "> output of app")},
-		"its restarts count":             {"on-delete-crashes-slowly", resource.Rollout{Restarts: 1}, nil, list("result: .*exited again after 1 restart")},
+		"its restarts count":             {"on-delete-crashes-slowly", resource.Rollout{StableSeconds: 10, Restarts: 1}, nil, list("result: .*exited again after 1 restart")},
 	})
 }
 
