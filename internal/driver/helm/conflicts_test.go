@@ -33,6 +33,7 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 	resumes := []string{"-  paused: true", "!" + stays}
 	runScenarios(t, deploying, map[string]scenario{
 		"a new template":       {given: given(first, byHand), chart: two, want: []string{"error:", resume, "--reapply", "!wrote:"}},
+		"with Helm 3":          {given: given(first, clientSide, byHand), chart: two, want: []string{"error:", resume, "!wrote:"}},
 		"a reapply":            {given: given(first, byHand), chart: two, unit: with(func(u *driver.Unit) { u.Mode.Reapply = true }), want: resumes},
 		"a rollback":           {given: given(first, deployed(two, ""), byHand), chart: one, unit: with(rolledBack), want: resumes},
 		"a controller's pause": {given: given(first, edited("canary-controller", deployment("paused: true"))), chart: two, want: []string{stays}},

@@ -138,8 +138,9 @@ func (c *comparer) conflictError(e *effect, conflicts []cluster.Conflict) error 
 
 // dryRun sends a write as a dry run. It returns the resulting object, and the conflicts that the takeover does not resolve.
 func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.ApplyResult, err error) {
-	if w.original != nil { // a client-side apply, which has no conflicts
+	if w.original != nil { // a client-side apply, for which the server reports no conflicts
 		result.Object, err = c.helm.dryRunPatch(w.original, w.body)
+		result.Conflicts = w.takeover.PauseConflicts(w.Conflicts)
 	} else {
 		result, err = c.intent.writer.resolver.DryRun(ctx, fieldManager, w.body, e.live, w.takeover)
 	}

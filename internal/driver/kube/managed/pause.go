@@ -66,15 +66,23 @@ func (r *ConflictResolver) changesTemplate(ctx context.Context, body, live *unst
 	return isNew && !sameAt(Predict(body, live, fieldpath.NewSet()), live, templatePath)
 }
 
+func isManualPause(c cluster.Conflict) bool {
+	return c.Field == pausedPath.String() && isKubectl(c.Manager)
+}
+
+// PauseConflicts returns those of an apply's conflicts that are about the pause which it ends.
+func (t Takeover) PauseConflicts(conflicts []cluster.Conflict) []cluster.Conflict {
+	return slices.DeleteFunc(slices.Clone(conflicts), func(c cluster.Conflict) bool { return !t.Resumes || !isManualPause(c) })
+}
+
 // ConflictAdvice returns the remedy for the conflicts of an object. general is the driver's remedy, which does not help with a pause.
 // kubeContext may be "".
 func ConflictAdvice(id manifest.ID, conflicts []cluster.Conflict, kubeContext, general string) string {
-	isPause := func(c cluster.Conflict) bool { return c.Field == pausedPath.String() && isKubectl(c.Manager) }
-	if !id.Is("apps", "Deployment") || !slices.ContainsFunc(conflicts, isPause) {
+	if !id.Is("apps", "Deployment") || !slices.ContainsFunc(conflicts, isManualPause) {
 		return general
 	}
 	advice := "it was paused by hand, so no pod would get this release; " + resumeAdvice(id, kubeContext)
-	if slices.ContainsFunc(conflicts, func(c cluster.Conflict) bool { return !isPause(c) }) {
+	if slices.ContainsFunc(conflicts, func(c cluster.Conflict) bool { return !isManualPause(c) }) {
 		advice += "; for the other fields, " + general
 	}
 	return advice
