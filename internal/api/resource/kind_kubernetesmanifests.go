@@ -140,7 +140,8 @@ func kubernetesDelivery(cluster *shape.Shape) *shape.Shape {
 				"Time limit of each Helm hook, each deletion and waitForWorkloads. Default: 600."),
 			shape.Added("createNamespace", shape.AnyFlag, "Create the Unit's namespace if it is missing. It is never deleted."),
 			shape.Added("waitForWorkloads", shape.AnyFlag,
-				"Wait until all Deployments, StatefulSets, DaemonSets and Pods are ready and all Jobs are complete. Default: true, unless wait lists a condition."),
+				"Wait until all Deployments, StatefulSets, DaemonSets and Pods are ready and all Jobs are complete. "+
+					"Default: true. Any entry of wait then excludes Jobs and Pods, and one for a Deployment, StatefulSet or DaemonSet excludes all."),
 			deletionPolicyField(DeleteObjectsVariable))
 	}
 	return shape.Union("How the manifests reach the cluster.", "mode",
