@@ -13,10 +13,10 @@ var helmRelease = UnitKind{
 		authored: unitSpec("A Helm release of a chart in this repository, an HTTP repository or an OCI registry.", slices.Concat(
 			[]shape.Field{specSchemaField, shape.Optional("source", authoredSource,
 				"The chart's directory or, with chart, that of the values files.")},
-			helmFields(referenceOrText, unitBindings, authoredCluster))...),
+			helmFields(referenceOrText, unitBindings, unitReference.Template(), authoredCluster))...),
 		desired: unitSpec("A Helm release.", slices.Concat(
 			[]shape.Field{specSchemaField, shape.Optional("source", desiredSource, "The exact source, null without one.")},
-			helmFields(shape.AnyText, materializedObject, desiredCluster), []shape.Field{resolvedInputsField()})...),
+			helmFields(shape.AnyText, materializedObject, shape.AnyValue, desiredCluster), []shape.Field{resolvedInputsField()})...),
 		result: shape.Object("The deployed release.",
 			shape.Required("release", shape.Object("",
 				shape.Required("name", shape.AnyText, "Name of the release."),
@@ -33,6 +33,7 @@ var helmRelease = UnitKind{
 		{path: []string{"releaseName"}, typed: referenceOrText},
 		{path: []string{"namespace"}, typed: referenceOrText},
 		{path: []string{"values"}},
+		{path: []string{"patches"}},
 		{path: []string{"cluster"}, typed: authoredCluster},
 	},
 	Scaffold: Scaffold{Inputs: "**/*", Spec: `  # source.path is the chart. For a published chart, keep source only if you have values files, and add:
@@ -51,7 +52,7 @@ VALUES
 
 // helmFields returns the fields that the authored and the desired spec share. The arguments are the shapes that differ between them,
 // because only an authored spec accepts references.
-func helmFields(str, values, cluster *shape.Shape) []shape.Field {
+func helmFields(str, values, patch, cluster *shape.Shape) []shape.Field {
 	return []shape.Field{
 		shape.Omitted("chart", helmChart(str), "A published chart. Default: the chart at source.path."),
 		shape.Omitted("chartLogins", shape.Table("", helmLoginHost, helmLogin),
@@ -64,10 +65,13 @@ func helmFields(str, values, cluster *shape.Shape) []shape.Field {
 		shape.Omitted("values", values, "Values of the chart. They override valuesFiles."),
 		shape.Omitted("secretValues", shape.Table("", helmValuePointer, secretSource),
 			"Secret values by JSON Pointer, for example /auth/password. They override values, and are never stored in Git."),
+		shape.Omitted("patches", kustomizePatches(patch), "Patches of the objects and hooks that the chart renders, applied in order."),
 		shape.Required("cluster", cluster, "The cluster of the release."),
 		shape.Omitted("wait", shape.AnyFlag, "Wait until the objects are ready, or deleted. Default: true."),
 		shape.Omitted("waitForJobs", shape.AnyFlag, "With wait, also wait until Jobs have completed. Default: true."),
 		shape.Omitted("timeoutSeconds", shape.Integer(0, 1), "Time limit of each hook and of waiting. Default: 300."),
+		shape.Omitted("rollbackOnFailure", shape.AnyFlag,
+			"After a failed upgrade, return to the revision that was deployed before. The deployment still fails."),
 		shape.Omitted("crds", shape.OneOf("install", "upgrade", "skip"),
 			"When the chart's crds/ directory is applied: at the installation (default), also at upgrades, or never."),
 		shape.Omitted("forceConflicts", shape.AnyFlag, "Take back fields that another field manager has changed, in every run."),

@@ -113,11 +113,16 @@ func kubernetesMaterialize(values, str, value *shape.Shape) *shape.Shape {
 		shape.Case("kustomize", shape.Object("A kustomization: source.path is its directory.",
 			shape.Field{Name: "type", Shape: shape.OneOf("kustomize"), Doc: "kustomize: build a kustomization.", Presence: shape.IsRequired, Added: true},
 			shape.Omitted("images", images, "Images to set in the kustomization."),
-			shape.Omitted("patches", shape.List(shape.Object("A patch.",
-				shape.Required("patch", value, "A strategic merge patch or a JSON Patch, as a structure or a string."),
-				shape.Omitted("target", kustomizeTarget, "The objects to patch."))), "Patches to append to those of the kustomization."),
+			shape.Omitted("patches", kustomizePatches(value), "Patches to append to those of the kustomization."),
 			allowSecrets)),
 	)
+}
+
+// kustomizePatches returns the shape of a list of patches. patch is the shape of one patch, which accepts references in an authored Unit.
+func kustomizePatches(patch *shape.Shape) *shape.Shape {
+	return shape.List(shape.Object("A patch.",
+		shape.Required("patch", patch, "A strategic merge patch or a JSON Patch, as a structure or a string."),
+		shape.Omitted("target", kustomizeTarget, "The objects to patch.")))
 }
 
 // kubernetesDelivery returns the shape of spec.delivery. cluster is the shape of its cluster, which accepts references in an authored

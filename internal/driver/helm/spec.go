@@ -28,23 +28,25 @@ const clusterPointer = "/cluster"
 // A spec is the spec of a Unit. The fields are documented in docs/reference/fields/helmrelease.md.
 type spec struct {
 	resource.Settings
-	Source          *resource.Source                      `json:"source"`
-	Chart           *publishedChart                       `json:"chart"`
-	ChartLogins     document.Table[chartLogin]            `json:"chartLogins"`
-	ReleaseName     string                                `json:"releaseName"`
-	Namespace       string                                `json:"namespace"`
-	CreateNamespace bool                                  `json:"createNamespace"`
-	ValuesFiles     []string                              `json:"valuesFiles"`
-	Values          *document.Node                        `json:"values"`
-	SecretValues    document.Table[resource.SecretSource] `json:"secretValues"`
-	Cluster         cluster.Access                        `json:"cluster"`
-	Wait            bool                                  `json:"wait"`
-	WaitForJobs     bool                                  `json:"waitForJobs"`
-	TimeoutSeconds  int                                   `json:"timeoutSeconds"`
-	CRDs            crdPolicy                             `json:"crds"`
-	ForceConflicts  bool                                  `json:"forceConflicts"`
-	TakeOwnership   bool                                  `json:"takeOwnership"`
-	DeletionPolicy  resource.DeletionPolicy               `json:"deletionPolicy"`
+	Source            *resource.Source                      `json:"source"`
+	Chart             *publishedChart                       `json:"chart"`
+	ChartLogins       document.Table[chartLogin]            `json:"chartLogins"`
+	ReleaseName       string                                `json:"releaseName"`
+	Namespace         string                                `json:"namespace"`
+	CreateNamespace   bool                                  `json:"createNamespace"`
+	ValuesFiles       []string                              `json:"valuesFiles"`
+	Values            *document.Node                        `json:"values"`
+	SecretValues      document.Table[resource.SecretSource] `json:"secretValues"`
+	Patches           *document.Node                        `json:"patches"`
+	Cluster           cluster.Access                        `json:"cluster"`
+	Wait              bool                                  `json:"wait"`
+	WaitForJobs       bool                                  `json:"waitForJobs"`
+	TimeoutSeconds    int                                   `json:"timeoutSeconds"`
+	RollbackOnFailure bool                                  `json:"rollbackOnFailure"`
+	CRDs              crdPolicy                             `json:"crds"`
+	ForceConflicts    bool                                  `json:"forceConflicts"`
+	TakeOwnership     bool                                  `json:"takeOwnership"`
+	DeletionPolicy    resource.DeletionPolicy               `json:"deletionPolicy"`
 }
 
 type publishedChart struct {
