@@ -5,16 +5,14 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/patch"
 )
 
 // overrides are the fields of a Unit that extend its kustomization.
 type overrides struct {
 	Images  []types.Image `json:"images"`
-	Patches []struct {
-		// Patch is a string as in kustomize, or the patch itself so that it can contain references.
-		Patch  json.RawMessage `json:"patch"`
-		Target *types.Selector `json:"target"`
-	} `json:"patches"`
+	Patches []patch.Patch `json:"patches"`
 }
 
 // override adds the Unit's images and patches to a kustomization, as "kustomize edit set image" and "kustomize edit add patch"
@@ -26,15 +24,11 @@ func (r *repository) override(original []byte, k *types.Kustomization) ([]byte, 
 	}
 	r.images = setImages(k, o.Images)
 	for _, p := range o.Patches {
-		var text string
-		if json.Unmarshal(p.Patch, &text) != nil {
-			structured, err := yaml.JSONToYAML(p.Patch)
-			if err != nil {
-				return nil, err
-			}
-			text = string(structured)
+		entry, err := p.ForKustomize()
+		if err != nil {
+			return nil, err
 		}
-		k.Patches = append(k.Patches, types.Patch{Patch: text, Target: p.Target})
+		k.Patches = append(k.Patches, entry)
 	}
 	return yaml.Marshal(k)
 }
