@@ -83,7 +83,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		result.Outcome = report.Blocked
 	}
 	if err != nil {
-		result.FailWith(err)
+		result.FailWith(t.placed(err))
 		result.ToolErrAt = w.locate(ctx, t, result.Err)
 		result.Remedies = remedy.Of(err)
 	}

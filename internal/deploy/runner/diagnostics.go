@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -9,10 +10,22 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
+
+// placed adds the file and the line to a driver's error in the Unit's spec. It returns other errors as they are.
+func (t Task) placed(err error) error {
+	failure, ok := errors.AsType[*document.Error](err)
+	isInSpec := ok && failure.File == "" && strings.HasPrefix(failure.Pointer, "/spec/")
+	isAuthored := t.Declaration != nil && !t.Declaration.Stored
+	if !isInSpec || !isAuthored {
+		return err
+	}
+	return t.Declaration.Locate(failure)
+}
 
 // locate returns the place in the repository that an error or a warning of a Unit's tool names, or the zero value.
 func (w *Session) locate(ctx context.Context, t Task, message string) report.Position {

@@ -48,6 +48,8 @@ type Task struct {
 	// SourceRevision and Declarations are the commit and the Units of the documents that the run applies, if any.
 	SourceRevision string
 	Declarations   []desired.Declaration
+	// Declaration is the document from which the run has built the Unit, or nil. It gives errors in the spec their file and line.
+	Declaration *desired.Declaration
 	// DocumentsRevision is the commit of the documents that the run applies or plans, also if they are promoted ones, or "".
 	DocumentsRevision string
 	// Preview is set if the view holds a state that is not published.

@@ -131,6 +131,9 @@ func (l *loop) newTask(ctx context.Context, action report.Action, name string, w
 	t.Shown = l.shown
 	t.Preserve = l.request.RepairDrift
 	t.Declarations = documents.Declarations
+	if d, decided := l.source.candidate.Decision(name); decided {
+		t.Declaration = d.Declaration
+	}
 	t.DocumentsRevision = documents.Revision
 	// SourceRevision bounds the search for the pull requests that reviewed the Unit. Under changesBy: promotion it stays empty,
 	// because the documents are those of the promoted commit, and pull requests that were merged later count too.

@@ -92,6 +92,9 @@ func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error
 	p.op.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
 	t, err := p.op.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
 	t.Shown = p.shown
+	if d := p.known.decision(name); d != nil {
+		t.Declaration = d.Declaration
+	}
 	t.DocumentsRevision = p.applier.Documents().Revision
 	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: p.restores(name), RollbackTarget: p.rollbackTarget(name),
 		Trial: p.request.Trial}
