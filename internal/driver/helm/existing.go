@@ -76,7 +76,7 @@ func (o *operation) reviewAdoption(ctx context.Context, in *intent, proposal dri
 		return parts
 	}
 	unexpected := diff.Unexpected(changes, o.unit)
-	adoption := driver.Adoption{Settings: "values, valuesFiles or secretValues"}
+	adoption := driver.Adoption{Settings: "values, valuesFiles, secretValues or patches"}
 	if takesRelease && o.history.current() != nil {
 		adoption.Release = o.spec.String()
 		adoption.Generated = o.generatedDifferences(ctx, in, unexpected)

@@ -15,6 +15,7 @@ import (
 func (d *deployer) install(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newInstall(d.helm.config, d.spec, d.self)
 	a.Description = d.description()
+	a.PostRenderer = (&patcher{patches: d.intent.patches.tree, namespace: d.spec.Namespace, chart: c}).orNil()
 	a.ForceConflicts = d.forcesConflicts()
 	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	a.TakeOwnership = a.TakeOwnership || d.adopts()

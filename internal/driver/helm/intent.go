@@ -34,6 +34,8 @@ func (s step) command() string {
 type intent struct {
 	step   step
 	values values
+	// patches are those of the Unit. See patchesOf.
+	patches values
 	// chartID names the chart to deploy. Exactly one of chart and target is set with it: chart for an installation or upgrade, and
 	// target, a stored revision, for a rollback or restore.
 	chartID chartID

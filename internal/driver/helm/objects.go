@@ -100,6 +100,8 @@ type rendering struct {
 	objects, hooks, crds []object
 	// hidesLookups is set if the chart has looked up a Secret, and the fields that depend on it could not be found.
 	hidesLookups bool
+	// unmatched has the indexes of the patches that have selected no object in a dry run.
+	unmatched []int
 }
 
 // read parses the objects and hooks of a revision, except test hooks, and registers their secrets for redaction.

@@ -46,14 +46,14 @@ func newOperation(d *Driver, u driver.Unit) *operation {
 	p := &parser{liveRelease: s, secrets: secrets}
 	return &operation{liveRelease: s, driver: d, unit: u, out: out, secrets: secrets, parser: p,
 		loader:   newLoader(u, s.spec, d.charts),
-		renderer: &renderer{liveRelease: s, parser: p, out: out, rolledBack: u.Mode.RolledBack},
+		renderer: &renderer{liveRelease: s, parser: p, out: out, patches: patchesOf(u), rolledBack: u.Mode.RolledBack},
 		owners:   &ownerGuard{liveRelease: s, unit: u}}
 }
 
 // decide loads the values and the chart, and chooses the step. It downloads a published chart only for an installation or upgrade, so
 // drift checks and rollbacks work while the chart repository is unavailable.
 func (o *operation) decide(ctx context.Context) (in *intent, err error) {
-	in = &intent{}
+	in = &intent{patches: o.renderer.patches}
 	if in.values, err = o.valuesToDeploy(ctx); err != nil {
 		return nil, err
 	}
@@ -67,10 +67,10 @@ func (o *operation) decide(ctx context.Context) (in *intent, err error) {
 	return in, o.loadChart(ctx, in)
 }
 
-// chooseStep returns the step that deploys the chart and values of an intent. For a restore or a rollback, it also returns the
+// chooseStep returns the step that deploys the chart, values and patches of an intent. For a restore or a rollback, it also returns the
 // stored revision to deploy again.
 func (o *operation) chooseStep(in *intent) (step, *release.Release) {
-	// at is the index of the newest revision with the same chart and values. The history is sorted newest first.
+	// at is the index of the newest revision with the same inputs. The history is sorted newest first.
 	at := slices.IndexFunc(o.history, func(revision *release.Release) bool { return o.hasSameInputs(revision, in) })
 	switch {
 	case o.history.current() == nil:
@@ -85,9 +85,9 @@ func (o *operation) chooseStep(in *intent) (step, *release.Release) {
 	return upgrade, nil
 }
 
-// hasSameInputs reports whether gitopsctr deployed a revision with the chart and the values of an intent.
+// hasSameInputs reports whether gitopsctr deployed a revision with the chart, the values and the patches of an intent.
 func (o *operation) hasSameInputs(revision *release.Release, in *intent) bool {
-	if len(in.values.unknown) > 0 || !in.values.equal(revision.Config) {
+	if !in.hasSettings(revision.Config, storedPatches(revision).tree) {
 		return false
 	}
 	if in.chart == nil {
@@ -139,8 +139,13 @@ func (o *operation) findObjects(ctx context.Context, in *intent) (err error) {
 	return err
 }
 
-// compare sets the effects of an intent whose objects are known.
+// compare sets the effects of an intent whose objects are known. It first checks that the patches have matched some of them.
 func (o *operation) compare(ctx context.Context, in *intent) error {
+	warnings, err := checkMatches(ctx, o, in)
+	if err != nil {
+		return err
+	}
+	o.out.WarnAll(warnings...)
 	in.writer = newWriter(ctx, o.liveRelease, in, o.unit, o.parser.versionsOf, o.chooseApplyMethod(in))
 	if in.writer.switches() {
 		o.out.Warn("the release changes to server-side apply, because a client-side patch cannot make the change to %s", wording.Some(in.writer.unpatchable, 3))

@@ -83,14 +83,14 @@ func (o *operation) renderTarget(ctx context.Context, in *intent) (now *renderin
 			return nil, err
 		}
 	}
-	if now, err = o.quietRenderer().render(ctx, upgrade, loaded, in.values); err == nil && now.hidesLookups {
+	if now, err = o.quietRenderer(in.target).render(ctx, upgrade, loaded, in.values); err == nil && now.hidesLookups {
 		return nil, errors.New("it parses or checks the data of a Secret")
 	}
 	return now, err
 }
 
-func (o *operation) quietRenderer() *renderer {
-	return &renderer{liveRelease: o.liveRelease, parser: o.parser, out: o.out, rolledBack: true, unattended: true}
+func (o *operation) quietRenderer(revision *release.Release) *renderer {
+	return &renderer{liveRelease: o.liveRelease, parser: o.parser, out: o.out, patches: storedPatches(revision), rolledBack: true, unattended: true}
 }
 
 // generatedIn returns secrecy.Generated for a revision. Earlier releases of gitopsctr have recorded that for Secrets at most, so the stored
@@ -107,7 +107,7 @@ func (o *operation) generatedIn(ctx context.Context, revision *release.Release) 
 		}
 		return copied, err
 	}}
-	again, err := o.quietRenderer().render(ctx, upgrade, stored, values{tree: revision.Config})
+	again, err := o.quietRenderer(revision).render(ctx, upgrade, stored, values{tree: revision.Config})
 	if err != nil { // it may need the templates of a dependency
 		return recorded.Generated
 	}

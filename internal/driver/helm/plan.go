@@ -70,7 +70,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		o.out.Warn("this plan cannot show whether the Unit matches what runs: %v", err)
 		return o.planUncompared(ctx, in.changes(o.liveRelease, o.secrets), "its credentials cannot read every object")
 	case err != nil:
-		return driver.Plan{}, err
+		return driver.Plan{FailsAnyway: asPatchError(err) != nil}, err
 	case o.cluster != nil:
 		o.warnAboutUnadopted(in)
 		if err := o.checkAgainstCluster(ctx, in); err != nil {
@@ -140,7 +140,7 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errLastDeployment, err)
 	}
-	if o.loader.hasChart(in, previous.chartID, previous.chart.files) && len(in.values.unknown) == 0 && in.values.equal(previous.values.tree) {
+	if o.loader.hasChart(in, previous.chartID, previous.chart.files) && in.hasSettings(previous.values.tree, previous.patches.tree) {
 		in.step = restore
 		return nil
 	}
@@ -175,7 +175,7 @@ func (o *operation) warnAboutLeftovers(ctx context.Context, in *intent) {
 	case former.Name != "" && former != o.spec.release():
 		o.warnAboutFormerRelease(ctx, in, former)
 	}
-	if o.cluster == nil || len(in.values.unknown) > 0 { // generated data cannot be told from unknown data
+	if o.cluster == nil || in.hasUnknown() { // generated data cannot be told from unknown data
 		return
 	}
 	for _, e := range in.effects {

@@ -3,9 +3,11 @@ package helm
 import (
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 )
@@ -35,6 +37,8 @@ func (o *operation) judgeRendering(ctx context.Context, in *intent, failure erro
 		return excused
 	case in.target != nil, cause.IsSyntaxError():
 		return broken
+	case asPatchError(failure) != nil:
+		mayRenderLater = hasUnknownStructure(in, asPatchError(failure)) || mayRenderOtherObjects(ctx, o, in)
 	case in.values.madeUp, anyBelow(o.unit.Guessed, "/chart"), cause.IsInGuessedValue(o.unit.Spec, "/values", o.unit.Guessed):
 		mayRenderLater = true
 	case says("values don't meet the specifications of the schema"):
@@ -53,9 +57,19 @@ func (o *operation) judgeRendering(ctx context.Context, in *intent, failure erro
 	return excused
 }
 
+// operationValue matches the JSON Pointers in the value of a JSON Patch operation, which cannot make that operation fail.
+var operationValue = regexp.MustCompile(`^/patches/\d+/patch/\d+/value(/|$)`)
+
+// hasUnknownStructure reports whether a patch may have failed because an unknown value stands for a mapping or a list.
+func hasUnknownStructure(in *intent, failure *document.Error) bool {
+	return slices.ContainsFunc(in.patches.unknown, func(pointer string) bool {
+		return below("/spec"+pointer, []string{failure.Pointer}) && !operationValue.MatchString(pointer)
+	})
+}
+
 // awaitsProducer reports whether another Unit may change the cluster before this one is deployed.
 func (o *operation) awaitsProducer(ctx context.Context, in *intent) bool {
-	if len(o.unit.Guessed) > 0 || len(in.values.unknown) > 0 {
+	if len(o.unit.Guessed) > 0 || in.hasUnknown() {
 		return true
 	}
 	if o.unit.Ownership == nil {

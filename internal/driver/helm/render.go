@@ -14,7 +14,6 @@ import (
 
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/chart/common"
-	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	kubefake "helm.sh/helm/v4/pkg/kube/fake"
 	releaser "helm.sh/helm/v4/pkg/release"
 	status "helm.sh/helm/v4/pkg/release/common"
@@ -34,6 +33,8 @@ type renderer struct {
 	*liveRelease
 	parser *parser
 	out    *transcript.Transcript
+	// patches are applied to each rendering.
+	patches values
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
 	// unattended is set for a deployment that has no reviewer to compare it with a plan. Unless the chart gets secret values or looks up
@@ -47,6 +48,8 @@ type renderer struct {
 // that differs, however the templates transform it.
 type variant struct {
 	values tree
+	// patches replace those of the renderer, unless they are nil.
+	patches tree
 	// later renders at another time and as a later revision.
 	later bool
 	// lenient skips the values schema, which placeholders and varied values need not satisfy.
@@ -72,7 +75,7 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 	)
 	findsUnknown := !rd.unattended || len(v.secret) > 0
 	if findsUnknown {
-		group.Go(func() { later = rd.renderLater(ctx, s, c, v) })
+		group.Go(func() { later = rd.renderLater(ctx, s, c, v, rd.patches) })
 	}
 	if len(v.secret) > 0 {
 		group.Go(func() {
@@ -82,14 +85,18 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 	result, err = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: v.madeUp})
 	if rd.foundSecret.Load() {
 		if !findsUnknown { // random values differ in lookedUp too, and a rollback must tell them from the looked-up ones
-			group.Go(func() { later = rd.renderLater(ctx, s, c, v) })
+			group.Go(func() { later = rd.renderLater(ctx, s, c, v, rd.patches) })
 		}
 		lookedUp, lookedUpErr = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: true, otherSecrets: true})
 	}
 	group.Wait()
+	if failure := asPatchError(err); failure != nil {
+		return nil, failure
+	}
 	if err != nil {
 		return nil, &driver.Error{Op: "render the chart", Detail: redactDiffering(redactDiffering(err.Error(), variedErr), lookedUpErr), Err: err}
 	}
+	result.unmatched = rd.unmatchedInBoth(ctx, s, c, v, result.unmatched)
 	result.compare(later, (*object).setUnknown)
 	rd.addExpected(ctx, s, c, v, result)
 	if len(v.secret) > 0 {
@@ -102,13 +109,13 @@ func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values
 	return result, nil
 }
 
-// renderLater renders the chart at another time, as a later revision and with the unknown values altered. It returns nil if the
-// chart cannot be rendered in that way.
-func (rd *renderer) renderLater(ctx context.Context, s step, c *loadedChart, v values) *rendering {
-	later, err := rd.renderVariant(ctx, s, c, variant{values: v.varied(v.unknown), later: true, lenient: true})
+// renderLater renders the chart at another time, as a later revision and with the unknown values altered, also those in the patches.
+// It returns nil if the chart cannot be rendered in that way.
+func (rd *renderer) renderLater(ctx context.Context, s step, c *loadedChart, v, patches values) *rendering {
+	later, err := rd.renderVariant(ctx, s, c, variant{values: v.varied(v.unknown), patches: patches.varied(patches.unknown), later: true, lenient: true})
 	if err != nil {
 		// The chart may have refused the altered values. If this fails too, no field is marked as unknown.
-		later, _ = rd.renderVariant(ctx, s, c, variant{values: v.copy(), later: true, lenient: true})
+		later, _ = rd.renderVariant(ctx, s, c, variant{values: v.copy(), patches: patches.tree, later: true, lenient: true})
 	}
 	return later
 }
@@ -197,7 +204,11 @@ func (rd *renderer) renderVariant(ctx context.Context, s step, c *loadedChart, v
 	if rd.spec.appliesCRDs(s, rd.rolledBack) {
 		config.Capabilities.APIVersions = append(config.Capabilities.APIVersions, servedBy(crds)...)
 	}
-	rendered, err := rd.runDry(ctx, config, s, loaded, v, revision)
+	p := &patcher{patches: rd.patches.tree, namespace: rd.spec.Namespace, chart: loaded}
+	if v.patches != nil {
+		p.patches = v.patches
+	}
+	rendered, err := rd.runDry(ctx, config, s, p, v, revision)
 	if err != nil {
 		return nil, err
 	}
@@ -209,7 +220,7 @@ func (rd *renderer) renderVariant(ctx context.Context, s step, c *loadedChart, v
 	if err != nil {
 		return nil, err
 	}
-	r.crds = crds
+	r.crds, r.unmatched = crds, p.unmatched
 	return r, nil
 }
 
@@ -232,13 +243,15 @@ func (rd *renderer) dryRunConfig(v variant) (*action.Configuration, error) {
 	return config, nil
 }
 
-// runDry runs the install or upgrade action as a dry run. An upgrade starts from an empty deployed revision with the given number.
-func (rd *renderer) runDry(ctx context.Context, config *action.Configuration, s step, loaded *helmchart.Chart, v variant, revision int) (releaser.Releaser, error) {
+// runDry runs the install or upgrade action on the chart of a patcher, as a dry run. An upgrade starts from an empty deployed revision
+// with the given number.
+func (rd *renderer) runDry(ctx context.Context, config *action.Configuration, s step, p *patcher, v variant, revision int) (releaser.Releaser, error) {
 	if s == install {
 		dry := newInstall(config, rd.spec, rd.self)
 		dry.DryRunStrategy = action.DryRunServer
 		dry.SkipSchemaValidation = v.lenient
-		return dry.RunWithContext(ctx, loaded, v.values)
+		dry.PostRenderer = p.orNil()
+		return dry.RunWithContext(ctx, p.chart, v.values)
 	}
 	previous := &release.Release{Name: rd.spec.ReleaseName, Namespace: rd.spec.Namespace, Version: revision,
 		Info: &release.Info{Status: status.StatusDeployed}}
@@ -248,7 +261,8 @@ func (rd *renderer) runDry(ctx context.Context, config *action.Configuration, s 
 	dry := newUpgrade(config, rd.spec, rd.self)
 	dry.DryRunStrategy = action.DryRunServer
 	dry.SkipSchemaValidation = v.lenient
-	return dry.RunWithContext(ctx, rd.spec.ReleaseName, loaded, v.values)
+	dry.PostRenderer = p.orNil()
+	return dry.RunWithContext(ctx, rd.spec.ReleaseName, p.chart, v.values)
 }
 
 // capabilities returns the .Capabilities of the cluster, or the defaults of "helm template" in a plan without a cluster.

@@ -1,7 +1,9 @@
 package helm
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -118,11 +120,12 @@ func (in *intent) releaseChange(s *liveRelease) diff.Change {
 	return c
 }
 
-// installation returns the plan entry of a new release, which shows its chart and its values without secrets.
+// installation returns the plan entry of a new release, which shows its chart, its patches and its values without secrets.
 func (in *intent) installation(s spec) diff.Change {
 	c := diff.Change{ID: s.releaseID(), Action: diff.Create, Notes: []string{"helm install"},
 		After: &unstructured.Unstructured{Object: tree{"chart": string(in.chartID), "values": in.values.copy()}}}
-	var unknown []string
+	maps.Copy(c.After.Object, in.patches.copy())
+	unknown := slices.Clone(in.patches.unknown)
 	for _, pointer := range in.values.unknown {
 		unknown = append(unknown, "/values"+pointer)
 	}
@@ -130,7 +133,9 @@ func (in *intent) installation(s spec) diff.Change {
 	c.Hide(func(pointer string) bool {
 		return slices.Contains(in.values.secret, strings.TrimPrefix(pointer, "/values"))
 	})
-	c.ShowExpected(func(pointer string) string { return in.values.expected[strings.TrimPrefix(pointer, "/values")] })
+	c.ShowExpected(func(pointer string) string {
+		return cmp.Or(in.patches.expected[pointer], in.values.expected[strings.TrimPrefix(pointer, "/values")])
+	})
 	return c
 }
 

@@ -10,11 +10,12 @@ import (
 	releaser "helm.sh/helm/v4/pkg/release"
 )
 
-// upgrade deploys another chart or other values. It is also the step that takes over an existing release, and the step after a
+// upgrade deploys another chart, or other values or patches. It is also the step that takes over an existing release, and the step after a
 // failed upgrade.
 func (d *deployer) upgrade(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newUpgrade(d.helm.config, d.spec, d.self)
 	a.Description = d.description()
+	a.PostRenderer = (&patcher{patches: d.intent.patches.tree, namespace: d.spec.Namespace, chart: c}).orNil()
 	a.ServerSideApply = strconv.FormatBool(d.intent.writer.serverSide)
 	a.ForceConflicts = d.forcesConflicts()
 	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}

@@ -26,9 +26,9 @@ import (
 // newJudge returns the judge of an intent's writes.
 func (o *operation) newJudge(in *intent) judge.Judge {
 	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), Deployers: o.deployers, RolledBack: o.unit.Mode.RolledBack,
-		MadeUp: in.values.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending, Deployed: maps.Keys(in.writer.deployed),
-		Planning: o.planning, Guessed: len(o.unit.Guessed) > 0, KubeContext: o.spec.Cluster.KubeContext, Reapply: o.unit.Remedy(remedy.Reapply),
-		Explain: explainRefusal, Warn: o.out.Warn}
+		MadeUp: in.values.madeUp || in.patches.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending,
+		Deployed: maps.Keys(in.writer.deployed), Planning: o.planning, Guessed: len(o.unit.Guessed) > 0, KubeContext: o.spec.Cluster.KubeContext,
+		Reapply: o.unit.Remedy(remedy.Reapply), Explain: explainRefusal, Warn: o.out.Warn}
 }
 
 // explainRefusal implements judge.Judge.Explain.
@@ -175,7 +175,7 @@ func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.D
 func (c *comparer) mayEnd(e *effect, err error) bool {
 	if c.judge.Planning {
 		hookMayDelete := cluster.IsImmutable(err) && c.hookMayDelete()
-		awaitsValue := len(c.intent.values.unknown) > 0 && len(e.next.unknown) > 0 // without a producer, such fields are only generated
+		awaitsValue := c.intent.hasUnknown() && len(e.next.unknown) > 0 // without a producer, such fields are only generated
 		valueMayCure := awaitsValue && cluster.IsInvalid(err) && !c.judge.FailsAnyway(err)
 		return hookMayDelete || valueMayCure || cluster.IsNamespaceMissing(err) // another Unit may create the Namespace
 	}
