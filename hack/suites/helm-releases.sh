@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs, upgrades, rolls back and uninstalls charts with HelmRelease and with helm, and compares the results.
-# DIRECTORY holds NAME/old.tgz, NAME/new.tgz and optionally NAME/values.yaml. Without it, public charts are downloaded.
-# Further arguments go to go test.
+# DIRECTORY holds NAME/old.tgz, NAME/new.tgz and optionally NAME/values.yaml and NAME/patches.yaml, a list in flow style.
+# Without it, public charts are downloaded. Further arguments go to go test.
 #
 #   hack/suites/helm-releases.sh [DIRECTORY]
 #   hack/suites/helm-releases.sh DIRECTORY -run '^$' -bench ReleasesAsHelm -benchtime 3x
@@ -36,9 +36,15 @@ if [ -z "$charts" ]; then
     pull ingress-nginx https://kubernetes.github.io/ingress-nginx 4.14.0 4.15.1 '{controller: {admissionWebhooks: {enabled: false}}}'
     pull traefik https://traefik.github.io/charts 41.1.1 41.3.0 '{}'
     pull harbor https://helm.goharbor.io 1.18.4 1.19.1 '{}'
+    cat >"$charts/harbor/patches.yaml" <<'YAML'
+[{target: {kind: 'Deployment|StatefulSet'}, patch: '- {op: add, path: /spec/template/spec/nodeSelector, value: {pool: apps}}'},
+  {target: {kind: Deployment, labelSelector: component=core}, patch: "{apiVersion: apps/v1, kind: Deployment, metadata: {name: any},
+    spec: {template: {spec: {containers: [{name: core, env: [{name: PATCHED, value: 'no'}]}]}}}}"},
+  {target: {kind: 'ConfigMap|Secret'}, patch: '- {op: add, path: /metadata/labels/team, value: platform}'}]
+YAML
     pull kube-prometheus-stack https://prometheus-community.github.io/helm-charts 88.3.0 88.5.3 \
         '{prometheusOperator: {admissionWebhooks: {enabled: false}, tls: {enabled: false}}}'
 fi
 
 compile_tests ./test/kube # before the servers compete for the processors
-GITOPSCTR_TESTS=full GITOPSCTR_TEST_CHARTS=$charts bash hack/with-cluster.sh go test ./test/kube -count=1 -timeout 80m -v -run 'TestReleasesAsHelm|TestPlansOfPublicCharts' "${@:2}"
+GITOPSCTR_TESTS=full GITOPSCTR_TEST_CHARTS=$charts bash hack/with-cluster.sh go test ./test/kube -count=1 -timeout 80m -v -run 'TestReleasesAsHelm|TestPatchesAsHelm|TestPlansOfPublicCharts' "${@:2}"

@@ -22,7 +22,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// chartDirectories returns the directories below $GITOPSCTR_TEST_CHARTS. Each has old.tgz, new.tgz and optionally values.yaml.
+// chartDirectories returns the directories below $GITOPSCTR_TEST_CHARTS. Each has old.tgz, new.tgz and optionally values.yaml
+// and patches.yaml.
 func chartDirectories(t testing.TB) []string {
 	root := os.Getenv("GITOPSCTR_TEST_CHARTS")
 	if root == "" {
@@ -43,13 +44,25 @@ func TestReleasesAsHelm(t *testing.T) {
 	for _, dir := range chartDirectories(t) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			l := newLifecycle(t, dir)
-			want, got := l.observe(l.withHelm()), l.observe(l.checkingDrift(l.withGitopsctr()))
-			for i, name := range stageNames {
-				if diff := cmp.Diff(want[i], got[i]); diff != "" {
-					t.Errorf("after the %s (-helm +gitopsctr):\n%s", name, diff)
-				}
-			}
+			l.compare(l.checkingDrift(l.withGitopsctr()))
 		})
+		if patches, err := os.ReadFile(filepath.Join(dir, "patches.yaml")); err == nil { // optional
+			t.Run(filepath.Base(dir)+" with patches", func(t *testing.T) {
+				l := newLifecycle(t, dir)
+				l.patches = string(patches)
+				l.compare(l.checkingDrift(l.withGitopsctr()))
+			})
+		}
+	}
+}
+
+// compare runs the stages of helm and then ours, and reports the differences.
+func (l *lifecycle) compare(ours stages) {
+	want, got := l.observe(l.withHelm()), l.observe(ours)
+	for i, name := range stageNames {
+		if diff := cmp.Diff(want[i], got[i]); diff != "" {
+			l.t.Errorf("after the %s (-helm +gitopsctr):\n%s", name, diff)
+		}
 	}
 }
 
@@ -89,12 +102,15 @@ type lifecycle struct {
 	server   *chartServer
 	old, new string
 	access   *kubecluster.Cluster
+	// patches is a YAML list in flow style, or "". helm applies it with kustomize as its post-renderer.
+	patches string
 	// known holds every object that a revision had.
 	known map[manifest.ID]bool
 }
 
 func newLifecycle(t testing.TB, dir string) *lifecycle {
 	l := &lifecycle{repository: repositoryOn(connect(t)), known: map[manifest.ID]bool{}}
+	l.allowDeletions() // the uninstallation deletes the Secrets of a chart
 	l.runNode()
 	var err error
 	l.access, err = (&kubecluster.Connector{Env: l.options.Env, Mask: driver.NewMasker()}).Connect("admin", "")
@@ -120,10 +136,14 @@ func newLifecycle(t testing.TB, dir string) *lifecycle {
 }
 
 func (l *lifecycle) withHelm() stages {
+	var patching []string
+	if l.patches != "" {
+		patching = []string{l.postRenderer(l.patches)}
+	}
 	upgrade := func(version string, flags ...string) func() {
 		return func() {
-			l.helm(append([]string{"upgrade", "--install", "shop", l.server.name, "--repo", l.server.URL, "--version", version,
-				"--values", filepath.Join(l.dir, "values/values.yaml")}, flags...)...)
+			l.helm(slices.Concat([]string{"upgrade", "--install", "shop", l.server.name, "--repo", l.server.URL, "--version", version,
+				"--values", filepath.Join(l.dir, "values/values.yaml")}, patching, flags)...)
 		}
 	}
 	return stages{upgrade(l.old), upgrade(l.new, "--dry-run=server"), upgrade(l.new),
@@ -133,7 +153,11 @@ func (l *lifecycle) withHelm() stages {
 func (l *lifecycle) withGitopsctr() stages {
 	file, first := filepath.Join(l.t.TempDir(), "plan.json"), ""
 	declare := func(version string) {
-		l.helmUnit("app", l.server.field(version)+shopRelease+"source: {path: values}, valuesFiles: [values.yaml], wait: false")
+		fields := l.server.field(version) + shopRelease + "source: {path: values}, valuesFiles: [values.yaml], wait: false"
+		if l.patches != "" {
+			fields += ", patches: " + l.patches
+		}
+		l.helmUnit("app", fields)
 	}
 	return stages{
 		func() { declare(l.old); l.converge(0); first = l.desiredRevision() },
