@@ -69,6 +69,7 @@ nav:
       - guides/existing-terragrunt.md
       - guides/atlantis.md
       - guides/argo-cd-and-flux.md
+      - guides/helmfile-and-flux.md
       - guides/how-to.md
       - guides/recipes.md
       - guides/stacks.md
