@@ -14,6 +14,8 @@ type Failure struct {
 	// Err is the error of Wait.Run, or a *Verdict.
 	Err           error
 	causes, notes []string
+	// causesAfterRollback replace causes in AfterRollback.
+	causesAfterRollback []string
 	// preexisting is set if only workloads or pods are to blame that were not ready before, and that the release has not changed.
 	preexisting bool
 }

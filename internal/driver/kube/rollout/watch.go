@@ -229,6 +229,7 @@ func (w *watch) explain(ctx context.Context, err error) *Failure {
 	}
 	failure := &Failure{Err: err, causes: append(earlierFailures(awaited), w.findings.summary(awaited, w.logs.shown)...),
 		notes: w.logs.advice(w.findings.haveLogs(awaited))}
+	failure.causesAfterRollback = append(earlierFailures(awaited), w.findings.afterRollback(w.wait.For).summary(awaited, w.logs.shown)...)
 	if w.wait.For == Hook {
 		failure.notes = append(hookNotes(awaited), failure.notes...)
 		return failure
