@@ -62,3 +62,6 @@ func (u Unit) AttemptedInventory(ctx context.Context) ([]string, error) {
 
 // ErrPreexisting marks the error of a deployment that has failed only for something that was broken before, and that it has not changed.
 var ErrPreexisting = errors.New("the fault is older than the deployment")
+
+// ErrUndone marks the error of a deployment after which the driver has restored the previous release, and has seen it run.
+var ErrUndone = errors.New("the deployment was undone")

@@ -20,6 +20,8 @@ type Previous struct {
 	Tool string
 	// Dirty is set if a later run has failed or was interrupted after it may have changed the infrastructure.
 	Dirty bool
+	// MayBeAtFault is set if such a run may have broken what runs now. It has not if it was undone, or has only met an older fault.
+	MayBeAtFault bool
 	// Spec returns the last deployed spec, or nil if that is unavailable.
 	Spec func(ctx context.Context) *document.Node
 	// SameInputs reports whether the input files are known to be those of the last deployment.

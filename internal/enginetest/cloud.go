@@ -47,6 +47,8 @@ const (
 	noFault fault = iota
 	failure
 	cancellation
+	// undoneFailure is a failure that the driver has undone.
+	undoneFailure
 )
 
 // resources are the values of one Unit's resources by address. They are replaced as a whole, never edited.
@@ -123,6 +125,8 @@ func (c *cloud) inject(key, step string) error {
 	switch c.faults[key] {
 	case failure:
 		return &driver.Error{Op: step, Detail: "the Unit is broken"}
+	case undoneFailure:
+		return &driver.Error{Op: step, Detail: "the Unit is broken", Err: driver.ErrUndone}
 	case cancellation:
 		c.cancelJob()
 		return &driver.Error{Op: step, Err: context.Canceled}

@@ -14,7 +14,8 @@
 //	stdout TEXT, stderr TEXT    assert a stream of the last command; prints TEXT accepts both, and omits TEXT neither
 //	ran ENV/UNIT...             assert the Units that it deployed or destroyed, in order, or "none"
 //	live ENV/UNIT RESOURCES     assert "none", or the release and the variables, as in "v2 input=v1"; drift sets them
-//	break ENV/UNIT              make the Unit's runs fail, until mend; interrupt makes them cancel their job
+//	break ENV/UNIT              make the Unit's runs fail, until mend; interrupt makes them cancel their job,
+//	                            and undo makes them fail and restore the previous release
 //
 //	unit ENV/NAME [PRODUCER]    add a Terraform Unit, whose variable input is the producer's release
 //	stack ENV/NAME              add a Stack of the template service, with the Units api and web, which reads api

@@ -22,6 +22,8 @@ type Failure struct {
 	Dirty          bool                      `json:"dirty"`
 	Changed        []string                  `json:"changed"`
 	ChangedOmitted int64                     `json:"changedOmitted"`
+	// Undone is that of the attempt's last change.
+	Undone bool `json:"undone,omitzero"`
 }
 
 // FailureOf returns the Failure for an attempt record, or nil without one.
@@ -30,8 +32,12 @@ func FailureOf(a *resource.Attempt) *Failure {
 		return nil
 	}
 	return &Failure{Operation: a.Operation, Outcome: a.Outcome, Time: a.Time.UTC().Truncate(time.Second), RunURL: a.RunURL,
-		Step: a.Step, Planned: a.Planned, Dirty: a.Dirty, Changed: append([]string{}, a.Changed...), ChangedOmitted: a.ChangedOmitted}
+		Step: a.Step, Planned: a.Planned, Dirty: a.Dirty, Changed: append([]string{}, a.Changed...), ChangedOmitted: a.ChangedOmitted,
+		Undone: a.WasUndone()}
 }
+
+// WasUndone reports whether the Unit's previous release runs again, because its driver has undone a failed deployment.
+func (u UnitResult) WasUndone() bool { return u.LastFailure != nil && u.LastFailure.Undone }
 
 // Headline describes how, when and where the run ended.
 func (f *Failure) Headline() string {
@@ -72,6 +78,9 @@ const shownChanges = 10
 func (f *Failure) Impact() string {
 	if !f.Dirty {
 		return "nothing"
+	}
+	if f.Undone {
+		return "the previous release runs again, but a migration is not undone"
 	}
 	text := "unknown"
 	if shown := f.Changed[:min(len(f.Changed), shownChanges)]; len(shown) > 0 {

@@ -131,6 +131,8 @@ type ServiceRollback struct {
 	Units []string
 	// Revision is the desired commit to restore.
 	Revision string
+	// AlreadyRuns is set if the failed release was undone, so that the rollback only lets other services continue.
+	AlreadyRuns bool
 }
 
 // Remedy returns the operation that publishes and deploys the rollback.

@@ -52,8 +52,11 @@ type AttemptedChange struct {
 	Outcome         AttemptOutcome `json:"outcome"`
 	// Repair reports that this run, and each earlier one that began a change, had the version and the inputs of the Unit's Receipt.
 	Repair bool `json:"repair"`
-	// Preexisting reports that this run, and each earlier one that began a change, has failed only for a fault that it did not cause.
+	// Preexisting reports that this run, and each earlier one that began a change and was not undone, has failed only for a fault that it
+	// did not cause.
 	Preexisting bool `json:"preexisting,omitzero"`
+	// Undone reports that the driver has restored the previous release after the failure of this run.
+	Undone bool `json:"undone,omitzero"`
 	// Producers has a number for each producer, which changes with each of its deployments that changes something.
 	Producers Generations `json:"producers"`
 	// Versions are those of the run's modules and providers.
@@ -132,6 +135,14 @@ func (a *Attempt) HasPreexistingFault() bool {
 	return a != nil && a.LastChange != nil && a.LastChange.Preexisting
 }
 
+// WasUndone reports whether the previous release runs again, because the driver has undone the last change. It is false for a nil Attempt.
+func (a *Attempt) WasUndone() bool { return a != nil && a.LastChange != nil && a.LastChange.Undone }
+
+// MayBeAtFault reports whether the runs may have broken what runs now, so that a rollback may repair it. It is false for a nil Attempt.
+func (a *Attempt) MayBeAtFault() bool {
+	return a.Invalidates() && !a.HasPreexistingFault() && !a.WasUndone()
+}
+
 // attemptShape accepts unknown fields and outcomes, so that this release can read the records of later ones.
 var attemptShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("UnitAttempt"), ""),
@@ -158,6 +169,7 @@ var attemptedChangeShape = shape.Open(shape.Object("",
 	shape.Required("outcome", shape.Text(nonEmpty), ""),
 	shape.Required("repair", shape.AnyFlag, ""),
 	shape.Optional("preexisting", shape.AnyFlag, ""),
+	shape.Optional("undone", shape.AnyFlag, ""),
 	shape.Omitted("versions", versionsShape, ""),
 	shape.Required("producers", shape.Table("", nil, shape.AnyInteger), "")))
 

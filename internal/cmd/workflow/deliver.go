@@ -131,8 +131,14 @@ func (p part) offerRollbacks(ctx context.Context, router stage.Router, failed re
 		return d
 	}
 	othersWait, err := router.OthersWait(ctx, name, rollbacks, report.Named(failed, report.Failed))
-	return d.then(warningOf(err, "the summary does not say whether other services wait"),
-		showing(markdown.ServiceRollbacks(rollbacks, othersWait, p.page(name))))
+	d = d.then(warningOf(err, "the summary does not say whether other services wait"))
+	if !othersWait {
+		rollbacks = slices.DeleteFunc(rollbacks, func(r report.ServiceRollback) bool { return r.AlreadyRuns })
+	}
+	if len(rollbacks) == 0 {
+		return d
+	}
+	return d.then(showing(markdown.ServiceRollbacks(rollbacks, othersWait, p.page(name))))
 }
 
 // withoutRollbacks returns the TaskResult without the rollbacks of its Units, for a page that offers them in a topic of their own.

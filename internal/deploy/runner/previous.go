@@ -25,6 +25,7 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	}
 	attempt, _ := t.view.State.Attempt(t.Unit.Name) // the Unit's status reports an unreadable record
 	u.Previous.Dirty = attempt.Invalidates()
+	u.Previous.MayBeAtFault = attempt.MayBeAtFault()
 	if t.receipt == nil {
 		return nil
 	}

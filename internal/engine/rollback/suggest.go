@@ -22,9 +22,9 @@ const maxPromotionAge = 20
 // SuggestRollback logs and returns the rollback of a promotion whose deployment has failed. promoted is the desired commit after the
 // promotion, and deployed the converge that followed.
 //
-// It returns nil if no rollback would help: after a first release, for a Unit that was blocked before it changed anything, and for one
-// that the promotion does not reach. The rollback names a commit instead of "previous", so that it restores the same state after later
-// releases.
+// It returns nil if no rollback would help: after a first release, for a Unit that was blocked before it changed anything, for one
+// that the promotion does not reach, and if the previous release runs already. The rollback names a commit instead of "previous", so that
+// it restores the same state after later releases.
 func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deployed report.Run) *remedy.Remedy {
 	failed := report.Matching(deployed, report.UnitResult.FailedToApply)
 	if len(failed) == 0 || deployed.LeftUnsavedState() {
@@ -51,7 +51,7 @@ func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deplo
 	services := servicesToRestore(graph, changed, failed)
 	s, _ := selectionOf(services)
 	revision, err := release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}.Previous(ctx)
-	if err != nil {
+	if s.ToDesiredRevision = revision; err != nil || op.AlreadyRuns(ctx, view, s) {
 		return nil
 	}
 	rollback := op.OfPromotion(ctx, view, services, revision, failed)

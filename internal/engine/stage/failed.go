@@ -104,6 +104,7 @@ func (op *Operation) rollbacksOf(ctx context.Context, view *environment.View, fa
 		if !op.Rollback.Undoes(ctx, view, request, []string{unit}) {
 			return nil
 		}
+		offer.AlreadyRuns = op.Rollback.AlreadyRuns(ctx, view, request)
 		consumers := slices.DeleteFunc(graph.UndeclaredConsumers(units), isNewer)
 		restored = slices.Concat(restored, units, consumers)
 		rollbacks = append(rollbacks, offer)

@@ -24,6 +24,9 @@ func (op *Operation) OfferRollbacks(ctx context.Context, run *report.Run) {
 			continue
 		}
 		for _, offer := range op.rollbacksOf(ctx, view, []string{u.Unit}) {
+			if offer.AlreadyRuns {
+				continue
+			}
 			rollback := offer.Remedy()
 			rollback.Name, rollback.Revision = offer.Service, report.Abbreviate(offer.Revision)
 			run.Units[i].Remedies = append(slices.Clip(u.Remedies), rollback)

@@ -158,7 +158,10 @@ func (l layout) lastFailure(u report.UnitResult) string {
 	case u.Action != "":
 		return "Changed so far: " + inline(shorten(f.Impact(), 2000)) + "\n"
 	}
-	text := prose.LastRun(f) + ". Changed: " + inline(shorten(f.Impact(), 2000))
+	text := prose.LastRun(f)
+	if !f.Undone { // the next steps say what runs
+		text += ". Changed: " + inline(shorten(f.Impact(), 2000))
+	}
 	if address := l.site().workflowRun(f.RunURL); address != "" {
 		text += " (" + link("log", address) + ")"
 	}

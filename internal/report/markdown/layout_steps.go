@@ -140,7 +140,7 @@ func mergeStep(run report.Run) []string {
 }
 
 func (l layout) deploymentSteps() (steps []string) {
-	var unfinished []string
+	var unfinished, undone []string
 	stuck, needsFix := false, false
 	for _, u := range l.run.Units {
 		stuck = stuck || u.NeedsRecovery()
@@ -153,7 +153,9 @@ func (l layout) deploymentSteps() (steps []string) {
 			steps = append(steps, l.stateStep(u))
 		case u.Is(report.Failed):
 			needsFix = true
-			if u.LastFailure != nil && u.LastFailure.Dirty {
+			if u.WasUndone() {
+				undone = append(undone, u.Unit)
+			} else if u.LastFailure != nil && u.LastFailure.Dirty {
 				unfinished = append(unfinished, u.Unit)
 			}
 		}
@@ -162,6 +164,9 @@ func (l layout) deploymentSteps() (steps []string) {
 	failedAsAWhole := l.run.Result == report.RunFailed && len(steps) == 0 && l.run.Operation == report.OpConverge
 	switch {
 	case needsFix || failedAsAWhole:
+		if len(undone) > 0 {
+			steps = append(steps, "The previous release of "+prose.Names(undone, 5)+" runs again. A migration or other work of a hook is not undone.")
+		}
 		steps = append(steps, l.fixStep(unfinished))
 		steps = append(steps, l.retrySteps()...)
 		if l.run.Operation == report.OpRollback && l.Workflow.Run.Operation() == dispatch.Rollback { // its job has named the revision

@@ -80,6 +80,9 @@ func (s Style) Trouble(u report.UnitStatus) string {
 		return s.name(u.Unit) + " has an invalid record: " + s.Code(clip(u.Reason, longestReason))
 	}
 	text := s.name(u.Unit) + " " + troubles[u.Shown()]
+	if u.Failure != nil && u.Failure.Undone {
+		text += ", and its previous release runs again"
+	}
 	if u.State != report.Wait {
 		return text
 	}

@@ -42,8 +42,8 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	}
 	outcome := outcomeOf(ctx, cause)
 	isRepair := j.begun && j.followsOnlyRepairs() && j.Redeploys(ctx)
-	mayBeOwnFault := j.priorAttempt.Invalidates() && !j.priorAttempt.HasPreexistingFault() // of an earlier run, which a rollback would undo
-	isPreexisting := j.begun && errors.Is(cause, driver.ErrPreexisting) && !mayBeOwnFault
+	isPreexisting := j.begun && errors.Is(cause, driver.ErrPreexisting) && !j.priorAttempt.MayBeAtFault()
+	isUndone := j.begun && errors.Is(cause, driver.ErrUndone)
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	var record *resource.Attempt
@@ -63,6 +63,9 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 			}
 			if isPreexisting {
 				record.LastChange.Preexisting = true
+			}
+			if isUndone {
+				record.LastChange.Undone = true
 			}
 			if result.Is(report.Blocked) && j.Promotion != "" {
 				record.BlockedPromotion = j.Promotion
