@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	status "helm.sh/helm/v4/pkg/release/common"
 	release "helm.sh/helm/v4/pkg/release/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -80,6 +81,10 @@ func (d *deployer) deploy(ctx context.Context) error {
 	if d.intent.idle() {
 		return d.claim()
 	}
+	if d.intent.undoes != nil {
+		d.out.Log("HELM    roll back %s to revision %d, because the upgrade has failed", d.spec, d.intent.target.Version)
+		return d.rollBack(ctx)
+	}
 	d.out.Log("HELM    %s %s to revision %d with the chart %s", d.intent.step, d.spec, d.history.nextRevision(), d.intent.chartID)
 	if d.intent.target != nil {
 		return d.rollBack(ctx)
@@ -99,15 +104,25 @@ func (d *deployer) deploy(ctx context.Context) error {
 		perform = d.install
 	}
 	deployed, err := perform(ctx, loaded)
-	if revision, _ := deployed.(*release.Release); revision != nil {
-		// Parsing registers the revision's secrets for redaction: err or a warning may quote one that was generated after the preview.
-		_, _ = d.parser.read(revision) // the outcome is that of the action
+	revision, _ := deployed.(*release.Release)
+	if revision == nil {
+		return err
+	}
+	// Parsing registers the revision's secrets for redaction: err or a warning may quote one that was generated after the preview.
+	_, _ = d.parser.read(revision) // the outcome is that of the action
+	if err != nil && d.intent.step == upgrade && revision.Info.Status == status.StatusFailed {
+		return &upgradeError{revision: revision.Version, err: err}
 	}
 	return err
 }
 
 // description returns the description of the new revision. It names the chart and shows that gitopsctr deployed it.
-func (d *deployer) description() string { return describedAs + string(d.intent.chartID) }
+func (d *deployer) description() string {
+	if d.intent.undoes != nil && d.intent.chartID == "" {
+		return undoneAs
+	}
+	return describedAs + string(d.intent.chartID)
+}
 
 // forcesConflicts reports whether Helm is to override conflicts with other field managers. A client-side apply has no conflicts,
 // and Helm refuses the option for it.

@@ -41,6 +41,8 @@ type intent struct {
 	chartID chartID
 	chart   *loadedChart
 	target  *release.Release
+	// undoes is the failed upgrade that a rollback follows because of rollbackOnFailure, or nil.
+	undoes *intent
 
 	// The remaining fields are set by the preview.
 	rendering *rendering

@@ -77,6 +77,9 @@ func (o *operation) secretsToWrite(ctx context.Context, in *intent) []object {
 
 // renderTarget renders the chart and the values of an intent's target as an upgrade.
 func (o *operation) renderTarget(ctx context.Context, in *intent) (now *rendering, err error) {
+	if in.undoes != nil {
+		return renderUndoTarget(ctx, o, in)
+	}
 	loaded := in.chart
 	if loaded == nil {
 		if loaded, err = o.loader.fetchChart(ctx, o.history); err != nil {
@@ -100,14 +103,7 @@ func (o *operation) generatedIn(ctx context.Context, revision *release.Release) 
 	if len(recorded.Fields) == 0 {
 		return nil
 	}
-	stored := &loadedChart{id: chartOf(revision), load: func() (copied *helmchart.Chart, _ error) {
-		data, err := json.Marshal(revision.Chart)
-		if err == nil {
-			err = json.Unmarshal(data, &copied)
-		}
-		return copied, err
-	}}
-	again, err := o.quietRenderer(revision).render(ctx, upgrade, stored, values{tree: revision.Config})
+	again, err := o.quietRenderer(revision).render(ctx, upgrade, storedChart(revision), values{tree: revision.Config})
 	if err != nil { // it may need the templates of a dependency
 		return recorded.Generated
 	}
@@ -117,6 +113,17 @@ func (o *operation) generatedIn(ctx context.Context, revision *release.Release) 
 	}
 	maps.Copy(generated, recorded.Generated)
 	return generated
+}
+
+// storedChart returns the chart of a revision, without its dependencies.
+func storedChart(revision *release.Release) *loadedChart {
+	return &loadedChart{id: chartOf(revision), load: func() (copied *helmchart.Chart, _ error) {
+		data, err := json.Marshal(revision.Chart)
+		if err == nil {
+			err = json.Unmarshal(data, &copied)
+		}
+		return copied, err
+	}}
 }
 
 // withLookups returns a copy of a revision whose objects have the looked-up data of now, a new rendering of its chart.
@@ -129,10 +136,10 @@ func (o *operation) withLookups(ctx context.Context, stored *release.Release, no
 	if last.revision.Version != stored.Version {
 		l.generated = o.generatedIn(ctx, last.revision)
 	}
-	revision, storedChart, metadata := *stored, *stored.Chart, *stored.Chart.Metadata
+	revision, copied, metadata := *stored, *stored.Chart, *stored.Chart.Metadata
 	metadata.Annotations = maps.Clone(metadata.Annotations)
-	storedChart.Metadata = &metadata
-	revision.Chart = &storedChart
+	copied.Metadata = &metadata
+	revision.Chart = &copied
 	revision.Hooks = copyHooks(stored.Hooks)
 	for _, hook := range revision.Hooks {
 		if hook.Manifest, err = l.rewrite(hook.Manifest); err != nil {

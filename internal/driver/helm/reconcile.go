@@ -21,6 +21,7 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	err = o.execute(ctx, in, in.changes(o.liveRelease, o.secrets))
 	o.passOnWarnings()
 	if err != nil {
+		err = undoFailure(ctx, o, in, err)
 		return driver.Result{Warnings: o.out.Warnings()}, err
 	}
 	var recorded result

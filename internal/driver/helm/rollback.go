@@ -35,8 +35,10 @@ func (d *deployer) rollBack(ctx context.Context) error {
 	if err := a.Run(d.spec.ReleaseName); err != nil {
 		return err
 	}
-	// The new revision has the owner labels of the target, which may name another Unit or none.
-	if d.history.owner() == d.self && (history{d.intent.target}).owner() == d.self {
+	// The new revision has the owner labels of the target, which may name another Unit or none. An undo leaves them, because the Unit has
+	// failed to take the release over.
+	isLabelled := d.history.owner() == d.self && (history{d.intent.target}).owner() == d.self
+	if isLabelled || d.intent.undoes != nil {
 		return nil
 	}
 	return d.claim()

@@ -1,0 +1,86 @@
+package helm
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/loss"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// This file keeps an undo, which nobody reviews, from losing data. Secrets never stop it, because the stored revision has their content.
+
+// reasonToSpare says why an undo must not carry out the deletion of an effect. It returns "" if it may, or if the effect is no such deletion.
+// h ends with the revision of the failed upgrade.
+func reasonToSpare(e *effect, failed *intent, h history) string {
+	switch {
+	case e.Action != diff.Destroy || e.indirect:
+		return ""
+	case predatesFailures(e.live, failed, h):
+		return "it existed before"
+	case manifest.HoldsData(e.live):
+		return "it may hold data"
+	case e.IsJob() && manifest.String(e.live, "status", "completionTime") == "":
+		return "it has not completed"
+	}
+	return ""
+}
+
+// predatesFailures reports whether an object is older than the failed revisions that follow the deployed one. Its annotations cannot show
+// that, because an adopted object keeps them after an undo.
+func predatesFailures(live *unstructured.Unstructured, failed *intent, h history) bool {
+	revisions := h.live()
+	failures := revisions[:len(revisions)-1]
+	if len(failures) == 1 { // its preview has seen what existed, so no clocks need to agree
+		return slices.ContainsFunc(failed.running, func(before *unstructured.Unstructured) bool {
+			return manifest.IDOf(before).Key() == manifest.IDOf(live).Key()
+		})
+	}
+	began := beginningOf(failures[len(failures)-1])
+	return live.GetCreationTimestamp().Time.Before(began.Truncate(time.Second))
+}
+
+// lostByUpgrade returns the objects whose data the failed upgrades have deleted, so that an undo would start the release with empty ones.
+// It reads that from the live objects where it can: an earlier attempt may have deleted them, and this one may have failed before it did.
+func lostByUpgrade(ctx context.Context, undo *intent) (addresses []string) {
+	add := func(id manifest.ID) {
+		if !id.IsSecret() {
+			addresses = append(addresses, id.String())
+		}
+	}
+	for _, e := range undo.effects {
+		if e.Action == diff.Create && !e.Hook && manifest.HoldsData(e.next.Content) {
+			add(e.ID)
+		}
+		if e.Action == diff.Update {
+			for _, claim := range loss.ByScaling(ctx, nil, diff.Between(e.ID, e.After, e.Before)) { // the upgrade's change is the reverse
+				add(claim.ID)
+			}
+		}
+	}
+	for _, live := range undo.running {
+		if live.GetDeletionTimestamp() != nil && manifest.HoldsData(live) {
+			add(manifest.IDOf(live))
+		}
+	}
+	for _, e := range undo.undoes.effects {
+		if leavesNoTrace := e.indirect || e.Action == diff.Replace; leavesNoTrace && e.losesData() {
+			add(e.ID)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(addresses)))
+}
+
+// lostByUndo returns the objects whose data an undo would delete although it spares some, such as the claims of a StatefulSet that shrinks.
+func lostByUndo(undo *intent) (addresses []string) {
+	for _, e := range undo.effects {
+		if e.losesData() && !e.IsSecret() {
+			addresses = append(addresses, e.String())
+		}
+	}
+	return addresses
+}
