@@ -112,7 +112,7 @@ func prepareUndo(ctx context.Context, o *operation, failed *intent, revision int
 
 // renderUndoTarget is renderTarget for an undo, whose Unit has the chart of the failed upgrade.
 //
-// The Unit's last deployment has the target's chart and patches, unless another program has made the target. Then the stored chart must do.
+// The Unit's last deployment has the target's chart, unless another program has made the target. Then the stored chart must do.
 // It lacks its dependencies, so the failed chart takes its place if it has any.
 func renderUndoTarget(ctx context.Context, o *operation, in *intent) (now *rendering, err error) {
 	plain := intent{target: in.target, values: in.values}
