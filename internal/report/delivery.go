@@ -7,8 +7,6 @@ type Delivery struct {
 	Observed bool
 	// Published is set if the run has published new manifests, or has left published ones unobserved.
 	Published bool
-	// FailedDependency names a direct or indirect dependency that has failed, or is "".
-	FailedDependency string
 }
 
 // OnlyPublished reports whether the Unit has new manifests, and no driver has checked their delivery.
@@ -22,12 +20,9 @@ func (u UnitResult) MayPublish() bool {
 	return u.State == Materialized && u.Is(Unchanged) && u.Approximate()
 }
 
-// DescribePublication returns the result of a Unit that was OnlyPublished. name formats the name of another Unit.
-func (u UnitResult) DescribePublication(name func(string) string) string {
-	switch {
-	case u.Delivery.FailedDependency != "":
-		return "published, although " + name(u.Delivery.FailedDependency) + " failed"
-	case u.State == Ready:
+// DescribePublication returns the result of a Unit that was OnlyPublished.
+func (u UnitResult) DescribePublication() string {
+	if u.State == Ready {
 		return "published, but not checked yet"
 	}
 	return "published"

@@ -121,7 +121,6 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.CheckOutput = hide(u.CheckOutput)
 	u.Release = u.Release.Masked(hide)
 	u.Tool = hide(u.Tool)
-	u.Delivery.FailedDependency = hide(u.Delivery.FailedDependency)
 	u.LastFailure = u.LastFailure.Masked(hide)
 	u.Approval = hide(u.Approval)
 	u.Approver = hide(u.Approver)

@@ -66,6 +66,8 @@ const (
 	NoImport Cause = "imported artifact is not available"
 	// DependencyNotReady means that a Unit in spec.dependsOn has no final desired document yet.
 	DependencyNotReady Cause = "dependency is not ready"
+	// DependencyNotDeployed means that external manifests wait for the Receipt of a dependency.
+	DependencyNotDeployed Cause = "dependency is not deployed"
 	// NotDeployed means that a producer in another environment has no Receipt for its current desired document.
 	NotDeployed Cause = "producer is not deployed"
 	// OutputRolledBack means that a producer in another service was rolled back to a version without the output.

@@ -18,6 +18,7 @@ const (
 	MaterializedPath     = "materialized"    // payloads
 	PromotionStem        = "promotion"       // the Promotion, with a suffix
 	BlocksPath           = ".gitopsctr/transition-blocks.json"
+	DelayedPath          = ".gitopsctr/delayed" // not in the Python implementation
 	CleanupPath          = ".gitopsctr/cleanup/units"
 	TombstonesPath       = ".gitopsctr/incarnations/resources"
 	ContextsPath         = ".gitopsctr/projection-contexts"
@@ -28,6 +29,9 @@ const (
 	ServicesPath         = ".gitopsctr/services.json"
 	ExternalReceiptsPath = ".gitopsctr/external-receipts.json"
 )
+
+// DelayedDir returns the prefix below which a direct Unit's next files are stored while external manifests wait for a dependency.
+func DelayedDir(unit string) string { return DelayedPath + "/" + unit + "/" }
 
 // UnitPath returns the path of a desired Unit, which is also that of its Receipt on the observed branch.
 func UnitPath(qualified string, f document.Format) string {

@@ -83,7 +83,7 @@ func (u *Unit) Reconciles() bool {
 }
 
 // DeliveredExternally reports whether another controller, such as Argo CD, deploys the Unit's payload as soon as it is published. A driver
-// at most observes that, so no dependency or review can stop it.
+// at most observes that, so dependencies and reviews must stop the publication.
 func (u *Unit) DeliveredExternally() bool { return hasExternalDelivery(u.Spec) }
 
 // Source returns the source of the Unit, nil for one without.

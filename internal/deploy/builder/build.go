@@ -137,6 +137,7 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		Runnable:          r.runnable,
 		Repaired:          b.Request.Drifted,
 		Dry:               b.Request.Dry,
+		Undelayed:         r.undelayed(view),
 		Previous:          r.reusable,
 		Predictions:       values,
 	}
@@ -144,6 +145,9 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 	input.Held = func(unit string) bool { return view.Origins().Hold(unit).Frozen() }
 	if documents.byPromotion || (documents.FromDesiredState && followsHolds(view)) {
 		r.addFollowers(ctx, view, &input)
+	}
+	if documents.FromDesiredState && !documents.byPromotion {
+		r.addDelayed(view, &input)
 	}
 	if leftOut := r.Excluded.Set(); !leftOut.Empty() {
 		r.addLeftOut(ctx, view, leftOut, &input)

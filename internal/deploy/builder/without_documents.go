@@ -8,9 +8,9 @@ import (
 
 // ForStacks returns the Builder for a run without documents. Such a run continues the work that is already on the desired branch: when a
 // producer has been deployed, its consumers get its new values. The Builder projects the desired Stacks again for that, and also completes
-// rollbacks and promotions.
+// rollbacks, promotions and delayed external manifests.
 //
-// It returns nil if there is no Stack, rollback or promotion to continue.
+// It returns nil if there is nothing to continue.
 func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *environment.View, request Request) (*Builder, error) {
 	roots, err := view.State.Roots.All()
 	if err != nil {
@@ -31,7 +31,7 @@ func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *envi
 		return r.forPromotion(ctx, s, view, request)
 	}
 	hasWork := hasStacks || len(stalled(view)) > 0
-	if !hasWork && !followsHolds(view) {
+	if !hasWork && !followsHolds(view) && len(delayedUnits(view, request.Partition)) == 0 {
 		return nil, nil
 	}
 	// The partition only limits which Stacks are projected. In the Request it would mean that the documents are all of its members.

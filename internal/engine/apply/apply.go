@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -169,8 +170,11 @@ func (op *Operation) WithoutDocuments(ctx context.Context, s *environment.Scope,
 	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has read the Stacks without an error
 		purpose.Message = "Advance the rollback of " + s.Environment
 	}
-	if !in.Documents().Empty() && len(view.Holds.Where(holds.Hold.IsRollback)) == 0 {
+	switch {
+	case !in.Documents().Empty() && len(view.Holds.Where(holds.Hold.IsRollback)) == 0:
 		purpose.Message = "Advance the promotion to " + s.Environment
+	case len(view.Desired.Files(resource.DelayedPath+"/")) > 0:
+		purpose.Message = "Publish the delayed Units of " + s.Environment
 	}
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",
 		document.TextOrNull(view.Observed.Revision()))

@@ -20,8 +20,11 @@ func (a *Applier) proposedPayloads(view *environment.View) desired.ProposedPaylo
 		if err != nil {
 			return nil, err
 		}
-		prefix := resource.MaterializedPath + "/" + unit + "/"
 		for _, candidate := range candidates {
+			prefix := resource.MaterializedPath + "/" + unit + "/"
+			if delayed := resource.DelayedDir(unit) + prefix; len(candidate.Files(delayed)) > 0 {
+				prefix = delayed
+			}
 			files := map[string][]byte{}
 			for _, f := range candidate.Files(prefix) {
 				if files[strings.TrimPrefix(f.Path, prefix)], err = candidate.ReadFile(f.Path); err != nil {

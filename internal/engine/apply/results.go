@@ -104,7 +104,10 @@ func waitReason(d desired.Decision) (why reason.List) {
 	inAuthoredFile := d.Declaration != nil && !d.Declaration.Stored
 	for _, w := range d.Waits {
 		wait := reason.WaitOf(w)
-		wait.Pointer, wait.Expression, wait.Hint = "/spec"+w.Reference.At, w.Reference.String(), w.Hint
+		wait.Hint = w.Hint
+		if w.Reference.At != "" { // no single field causes the delay of external manifests
+			wait.Pointer, wait.Expression = "/spec"+w.Reference.At, w.Reference.String()
+		}
 		if n := w.Reference.Node; n != nil && n.Line > 0 && inAuthoredFile {
 			wait.File, wait.Line = d.Declaration.File, int(n.Line)
 		}

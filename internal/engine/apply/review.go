@@ -49,7 +49,11 @@ func (p *publication) addCoverage(ctx context.Context, view *environment.View, c
 			}
 			u := &text.Units[at[name]]
 			u.Level = i + 1
-			if d, ok := drafts.Decision(name); ok && d.Draft != nil && i > 0 {
+			d, _ := drafts.Decision(name)
+			if delayed := drafts.Unit(name); delayed != nil && d.Changed { // it has all its values, and waits only for a dependency
+				d.Draft = delayed.Spec
+			}
+			if d.Draft != nil && i > 0 {
 				u.Diff, _ = a.DraftDiff(view, &d)
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -193,6 +194,8 @@ func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string
 		e.Action, e.Reason = report.EffectFail, reason.FailedEarlier.List()
 	case getsDocument:
 		e.Action, e.Reason = report.EffectDeployWhenReady, own[0].Reason
+	case len(own) == 0 && lacksDocument && followsDelivery(state.Unit(u.Unit), d, acts):
+		e.Action, e.Reason = report.EffectDeployWhenReady, u.Reason
 	case len(own) > 0 && !lacksDocument:
 		e.Action, e.Reason = report.EffectDeployIfChanged, followReason(state.Unit(u.Unit), acts)
 	case marked(state.Unit(u.Unit)):
@@ -201,6 +204,12 @@ func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string
 		e.Action, e.Reason = report.EffectDeploy, d.Causes.Reason()
 	}
 	return e, e.Action != ""
+}
+
+// followsDelivery reports whether external manifests wait for a Unit that the run deploys. That need not be their own producer, if they give
+// an object to another Unit. u may be nil.
+func followsDelivery(u *observed.Unit, d desired.Decision, acts map[string][]report.PlannedAction) bool {
+	return u != nil && u.DeliveredExternally() && len(d.Waits) > 0 && len(acts[d.Waits[0].Producer]) > 0
 }
 
 // followReason says why a Unit with a current document may run after one of its producers.

@@ -66,7 +66,6 @@ func (f Forecast) Conclude(ctx context.Context, run report.Run, start time.Time,
 	run.WouldPublish = len(published.Edits()) > 0
 	op.Report.Routine().Emit(apply.DryRunEvent(published, p.scope)) // the plans name the changed Units
 	run.Problems = append(run.Problems, s.blockedTeardowns(run.Units)...)
-	run.Problems = append(run.Problems, s.unorderedDeliveries(run)...)
 	// Behind a gate, later levels have their own pull requests unless the merge approves the chain.
 	reviewedLater := p.view.Gated() && (p.proposed == nil || p.proposed.chainView == nil)
 	if !run.Trial {

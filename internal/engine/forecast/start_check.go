@@ -105,9 +105,6 @@ func (p *planning) stoppedByFailures(ctx context.Context) map[string]string {
 	units, stoppedBy := p.units(), map[string]string{}
 	for _, name := range units.Schedule().Order() {
 		producers := units.Producers(name)
-		if u := p.known.next.Unit(name); u != nil && u.DeliveredExternally() {
-			producers = u.ResolvedInputs().Producers() // dependsOn does not delay its publication
-		}
 		i := slices.IndexFunc(producers, func(producer string) bool { return stoppedBy[producer] != "" })
 		switch {
 		case i >= 0 && !p.view.Origins().Hold(name).Restored():

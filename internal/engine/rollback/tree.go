@@ -76,6 +76,8 @@ func (b *Builder) Change() (*publish.Change, error) {
 		return nil, err
 	}
 	delete(t, resource.ApprovalPath) // a rollback ends an approved chain
+	// Delayed manifests may need the release that is rolled back, so they wait for their documents from now on.
+	t.removeBelow(resource.DelayedPath)
 	kept := b.keepCleanup(t)
 	if err := b.keepBlocks(t, kept); err != nil {
 		return nil, err

@@ -84,10 +84,10 @@ func (t *Terminal) briefRemainder(run report.Run) {
 // briefPublished writes the result of a Unit that another controller deploys.
 func (t *Terminal) briefPublished(u report.UnitResult) {
 	word := "DONE"
-	if u.Delivery.FailedDependency != "" || u.State == report.Ready {
+	if u.State == report.Ready {
 		word = "WARN"
 	}
-	t.sayOf(u.Unit, word, u.DescribePublication(func(name string) string { return name }))
+	t.sayOf(u.Unit, word, u.DescribePublication())
 }
 
 // verdict returns the text of the RESULT line. Unlike that of a log it lists no drivers, because each has a line above.

@@ -116,7 +116,7 @@ func (s Style) Result(u report.UnitResult, group Group) string {
 	case results[group] != "":
 		return results[group]
 	case group == Published, group == Unobserved:
-		return u.DescribePublication(s.name)
+		return u.DescribePublication()
 	case u.Cancelled:
 		return "cancelled"
 	case !u.Is(report.Applied):

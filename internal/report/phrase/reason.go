@@ -28,8 +28,6 @@ func (s Style) Because(u report.UnitResult) string {
 		return s.Text(clip(Fields(oneLine(s.failureMessage(u))), longestReason))
 	case IsRemoved(u):
 		return "its document was removed"
-	case u.OnlyPublished() && u.Delivery.FailedDependency != "":
-		return "another controller deploys its manifests, and ignores " + s.Code("dependsOn")
 	}
 	facts := u.Reason.Or(reason.Text(errorLine(u.Err)))
 	var remedies []remedy.Remedy

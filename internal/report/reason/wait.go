@@ -41,17 +41,18 @@ const (
 
 //exhaustive:enforce
 var awaitedFor = map[expression.Cause]awaited{
-	expression.NoReceipt:          receipt,
-	expression.StaleReceipt:       receipt,
-	expression.DependencyNotReady: document,
-	expression.NoPromotion:        promotion,
-	expression.LapsedPromotion:    promotion,
-	expression.BadArtifact:        somethingElse,
-	expression.NoImport:           somethingElse,
-	expression.NotDeployed:        somethingElse,
-	expression.OutputRolledBack:   somethingElse,
-	expression.OutputRemoved:      somethingElse,
-	expression.NotPlanned:         somethingElse,
+	expression.NoReceipt:             receipt,
+	expression.StaleReceipt:          receipt,
+	expression.DependencyNotReady:    document,
+	expression.DependencyNotDeployed: receipt,
+	expression.NoPromotion:           promotion,
+	expression.LapsedPromotion:       promotion,
+	expression.BadArtifact:           somethingElse,
+	expression.NoImport:              somethingElse,
+	expression.NotDeployed:           somethingElse,
+	expression.OutputRolledBack:      somethingElse,
+	expression.OutputRemoved:         somethingElse,
+	expression.NotPlanned:            somethingElse,
 }
 
 // awaits reports whether one of the events ends the wait, which may be nil.

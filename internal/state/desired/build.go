@@ -48,6 +48,8 @@ type Input struct {
 	// Held, if set, reports whether a hold freezes a Unit. Repaired are the Units that run although their Receipts are current.
 	Held     func(unit string) bool
 	Repaired []string
+	// Undelayed, if set, reports whether a Unit's external manifests are published without waiting for other Units; see delivery.go.
+	Undelayed func(unit string) bool
 	// FinishesDeletions is set if the caller also carries out deletions. A declaration for a Unit that is marked for deletion then
 	// waits until the Unit is gone. Otherwise it is an error.
 	FinishesDeletions bool
@@ -77,7 +79,7 @@ type Predictions struct {
 
 // Build returns the candidate, or the errors of all documents with their positions. Its steps are:
 //   - Rename the Units that have a movedFrom (moves.go).
-//   - Resolve the declarations (resolver.go).
+//   - Resolve the declarations (resolver.go), and delay the external manifests that must wait (delivery.go).
 //   - Keep the resources that have no declaration, or mark them for deletion (undeclared.go).
 //   - Write the Stacks with the bindings of their Units (bind.go).
 //   - Collect the files, and compare them with the current tree.
@@ -95,7 +97,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	if err != nil {
 		return nil, err
 	}
-	units, err := r.resolveDue(ctx)
+	units, err := r.resolveInOrder(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -108,6 +110,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 		return nil, err
 	}
 	c.collect(units)
+	c.storeDelayed(r)
 	c.addMoves(moves, moved)
 	blocks, err := c.Blocks.Encode()
 	if err != nil {

@@ -18,6 +18,8 @@ type Declaration struct {
 	// Published is set if an earlier request has applied the document, and the build only gives it new values. Its producers may have
 	// changed since; see vanishedLookup.
 	Published bool
+	// Delayed is set if Canonical is the stored next document of a waiting Unit; see delayed.go.
+	Delayed bool
 	// Unit is an authored Unit; Canonical is a desired Unit given as input (it has a metadata.uid). Exactly one is set.
 	Unit      *resource.AuthoredUnit
 	Canonical *resource.Unit

@@ -3,6 +3,7 @@ package desired
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
@@ -12,9 +13,10 @@ import (
 //
 // Unlike a reference, a dependency need not be deployed yet: once both documents are published, the schedule runs them in order.
 // The Unit records no fingerprint of the dependency's Receipt, so a new Receipt does not change its document.
-func (r *resolver) dependencyWaits(ctx context.Context, in *unitInput) []*expression.Unavailable {
+// External manifests have no schedule; see delivery.go.
+func (r *resolver) dependencyWaits(ctx context.Context, kind string, spec *document.Node) []*expression.Unavailable {
 	var waits []*expression.Unavailable
-	for _, d := range resource.Dependencies(in.doc.Unit.Spec) {
+	for _, d := range resource.Dependencies(spec) {
 		if _, _, ready := r.producer(ctx, d.Unit); ready {
 			continue
 		}
@@ -23,13 +25,13 @@ func (r *resolver) dependencyWaits(ctx context.Context, in *unitInput) []*expres
 			Reference: &expression.Reference{Kind: expression.Kind(d.Field), Unit: d.Unit, At: d.At, Node: d.Node},
 		})
 	}
-	return append(waits, r.outputWaits(ctx, in)...)
+	return append(waits, r.outputWaits(ctx, kind, spec)...)
 }
 
 // outputWaits returns a wait for each producer of a fromOutput that is not ready. A producer in another environment must be
 // deployed already, or planned in a plan, because no schedule orders Units across environments.
-func (r *resolver) outputWaits(ctx context.Context, in *unitInput) (waits []*expression.Unavailable) {
-	for _, use := range resource.OutputsRead(in.doc.Unit.Kind, in.doc.Unit.Spec) {
+func (r *resolver) outputWaits(ctx context.Context, kind string, spec *document.Node) (waits []*expression.Unavailable) {
+	for _, use := range resource.OutputsRead(kind, spec) {
 		name := use.Output.Producer()
 		cause := expression.DependencyNotReady
 		ready := false

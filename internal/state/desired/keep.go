@@ -20,7 +20,8 @@ func (c *Candidate) Keep(name string) {
 				return true
 			}
 		}
-		return path == references.Path(name) || strings.HasPrefix(path, resource.MaterializedPath+"/"+name+"/")
+		isPayload := strings.HasPrefix(path, resource.MaterializedPath+"/"+name+"/")
+		return isPayload || path == references.Path(name) || strings.HasPrefix(path, resource.DelayedDir(name))
 	}
 	for path := range c.Files {
 		if belongs(path) {
@@ -91,10 +92,11 @@ func (c *Candidate) keepBinding(name string) {
 }
 
 // OnlyNotesWaits reports whether the candidate's only change is to add or reword the reasons of waiting Units. blocks are the
-// current reasons. Changes to the approval record, reference records and the initial file of a gated branch are ignored.
+// current reasons. Changes to the approval record, reference records, delayed files and the initial file of a gated branch
+// are ignored.
 func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 	for path := range c.differs {
-		isRecord := path == resource.BlocksPath || path == resource.ApprovalPath || references.IsPath(path)
+		isRecord := path == resource.BlocksPath || path == resource.ApprovalPath || references.IsPath(path) || isDelayed(path)
 		if !isRecord && !slices.Contains(resource.Representations("environment"), path) {
 			return false
 		}

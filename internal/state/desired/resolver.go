@@ -22,6 +22,9 @@ type resolver struct {
 	inputs   map[string]*unitInput // by Unit name
 	before   map[string]*unitInput // the inputs of the previous build, until resolveDue returns
 	evidence *observed.Evidence
+	// delays are those of this build, and undelayed has the outcomes without them. Both are nil in a prediction.
+	delays    map[string]delay
+	undelayed outcomes
 }
 
 // newResolver returns a resolver that resumes the previous build if it can. Otherwise it validates and hashes all declarations.
@@ -95,6 +98,7 @@ func (r *resolver) resume(previous *resolver, touched []string) {
 	r.before = previous.inputs
 	r.inputs = maps.Clone(previous.inputs)
 	r.markDue(touched...)
+	r.markDue(slices.Collect(maps.Keys(previous.delays))...)
 	for _, name := range slices.Concat(touched, r.Predictions.Changed) {
 		r.markDue(r.readers[name]...)
 	}
@@ -178,6 +182,8 @@ func linksOf(inputs map[string]*unitInput) *links {
 		var reads []string
 		if in.doc.Unit != nil {
 			reads = readsOf(in.doc.Unit)
+		} else if in.doc.Delayed {
+			reads = in.doc.Canonical.Producers()
 		}
 		g.Add(name, reads...)
 	}

@@ -41,7 +41,7 @@ func carryUndeclared(in *Input, c *Candidate, units outcomes) error {
 
 // isControl reports whether a path is a tombstone, a projection context, the promotion or a file that gitopsctr does not manage.
 func isControl(path string) bool {
-	rebuilt := path == resource.BlocksPath || references.IsPath(path)
+	rebuilt := path == resource.BlocksPath || references.IsPath(path) || isDelayed(path)
 	if strings.HasPrefix(path, ".gitopsctr/") && !rebuilt {
 		return true
 	}

@@ -133,6 +133,16 @@ func (r *resolver) resolveOnce(ctx context.Context, in *unitInput) error {
 	if err := r.prepare(ctx, in, current); err != nil {
 		return err
 	}
+	delay := r.delays[in.name]
+	if delay.err != nil {
+		in.refused, in.refusedReason = delay.err, "it cannot give up an object yet"
+		return nil
+	}
+	in.waits = slices.Clone(delay.waits)
+	if in.doc.Delayed {
+		r.resolveDelayed(ctx, in, current)
+		return nil
+	}
 	if in.doc.Unit == nil {
 		return r.writeCanonical(in)
 	}
@@ -156,7 +166,7 @@ func (r *resolver) lookup(in *unitInput, planned func(unit string) (expression.E
 		evidence = &own
 	}
 	stored := unitLookup{Evidence: evidence, promotion: r.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
-		known: func(unit string) bool { return r.inputs[unit] != nil || r.State.Unit(unit) != nil }}
+		known:         func(unit string) bool { return r.inputs[unit] != nil || r.State.Unit(unit) != nil }}
 	var lookup expression.Lookup = stored
 	if planned != nil {
 		lookup = plannedLookup{Lookup: stored, receipt: planned}
@@ -189,7 +199,7 @@ func (r *resolver) fill(ctx context.Context, in *unitInput, lookup expression.Lo
 	if err := r.excuseMissing(ctx, in, missing); err != nil {
 		return in.locate(err)
 	}
-	in.waits = append(in.waits, r.dependencyWaits(ctx, in)...)
+	in.waits = append(in.waits, r.dependencyWaits(ctx, in.doc.Unit.Kind, in.doc.Unit.Spec)...)
 	if in.blocked != "" {
 		in.laterWaits = in.waits
 		in.waits = nil

@@ -65,7 +65,7 @@ func TestPagesOfAnExternalDelivery(t *testing.T) {
 	const (
 		release  = "release web v2; push"
 		both     = "release migrate v2; " + release
-		despite  = "| published, although `migrate` failed |"
+		waits    = "`modules/web` | waits | waits for migrate |"
 		rollback = "job operation=rollback rollback-revision=previous reason=crashes converge=true"
 		promote  = "job environment= to-environment=prod operation=promote from-environment=dev converge=true"
 		prod     = "manifests prod/web; set dev spec.promotionPolicy.minimumEvidence materialized; "
@@ -99,10 +99,10 @@ func TestPagesOfAnExternalDelivery(t *testing.T) {
 			Succeeds: promote, Prints: "needs a review", Then: "omits | published",
 		}, {
 			Name: "a failed migration", Given: "break dev/migrate; " + both,
-			Succeeds: "job", Prints: despite,
+			Succeeds: "job", Prints: waits, Then: "omits | published",
 		}, {
 			Name: "a failed migration, with an observer", Given: "observe; break dev/migrate; " + both,
-			Succeeds: "job", Prints: despite, Then: "omits waits for; job; prints " + despite,
+			Succeeds: "job", Prints: waits, Then: "omits | published; job; prints " + waits,
 		}, {
 			Name: "an observed release", Given: "observe; " + release,
 			Succeeds: "job", Prints: "SUCCEEDED: web (deployed,…1 Unit was deployed…| deployed |",
@@ -120,18 +120,7 @@ func TestPagesOfAnExternalDelivery(t *testing.T) {
 			Succeeds: "job operation=verify", Prints: "| only wait for a sync |…sync its Application in Argo CD", Then: "omits --reapply",
 		}, {
 			Name: "the plan of both Units", Given: both,
-			Succeeds: "job operation=plan", Prints: "`dependsOn` does not delay…`migrate`…PreSync",
-		}, {
-			Name: "the plan of the manifests", Given: release,
-			Succeeds: "plan -e dev", Then: "omits does not delay",
-		}, {
-			Name: "the plan of the migration", Given: "release migrate v2; push",
-			Succeeds: "plan -e dev", Then: "omits does not delay",
-		}, {
-			Name: "a reference does delay the manifests",
-			Given: "set dev/web spec.materialize {type: helm, releaseName: web, namespace: shop, " +
-				"values: {schema: {fromReceipt: {unit: migrate, pointer: /outputs/release}}}}; deploy dev; " + both,
-			Succeeds: "plan -e dev", Then: "omits does not delay; break dev/migrate; job; omits | published",
+			Succeeds: "job operation=plan", Prints: "would change: migrate…web", Then: "omits waits",
 		}},
 	}.Run(t)
 }
