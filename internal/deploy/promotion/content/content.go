@@ -176,8 +176,7 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (*Release, e
 	if err := rules.finish(ctx); err != nil {
 		return nil, err
 	}
-	d.requireProof(selected)
-	d.result.Services = d.services(selected)
+	d.requireProof(ctx, selected)
 	d.result.Documents, d.result.Graph = d.documents, d.graph
 	return &d.result, nil
 }

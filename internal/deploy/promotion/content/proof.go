@@ -1,26 +1,81 @@
 package content
 
 import (
+	"context"
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // requireProof records the evidence that the source environment must have for this promotion; the caller checks it. Release.Needed gets
 // the Units that must be clean there, and Release.Values the producers whose current values they must have run with.
-func (d *draft) requireProof(selected []string) {
+// Release.Services gets each service's part.
+func (d *draft) requireProof(ctx context.Context, selected []string) {
 	d.result.Values = d.followValues(selected)
-	d.result.Needed = d.needed(selected)
+	passed := d.passedConsumers(ctx, d.result.Values)
+	d.result.Needed = d.needed(selected, passed)
+	d.result.Services = d.services(selected, passed)
+}
+
+// passedConsumers returns the consumers of new values that need not be clean in the source. They belong to other services than their
+// producers, and have work left, but their last successful run had the present values. values is the result of followValues.
+func (d *draft) passedConsumers(ctx context.Context, values map[string][]string) (passed []string) {
+	for name, producers := range values {
+		status, _ := d.source.Status(name) // the proof reports an unreadable record
+		receipt, _ := d.source.Receipt(name)
+		isBound := func(producer string) bool { return d.sourceGraph().Bound(name, producer) }
+		if status.Condition != observed.Ready || receipt == nil || slices.ContainsFunc(producers, isBound) {
+			continue
+		}
+		then, err := d.reader.Store.SourceSnapshot(ctx, receipt.DesiredRevision)
+		if err != nil {
+			continue // without its document, the run proves nothing
+		}
+		lacksValues := func(producer string) bool {
+			return !hasPresentValues(d.source, then, receipt.Subject.QualifiedName, producer)
+		}
+		if !slices.ContainsFunc(producers, lacksValues) {
+			passed = append(passed, name)
+		}
+	}
+	return passed
+}
+
+// hasPresentValues reports whether a consumer's document in an earlier desired tree has all that it reads from a producer, as a state has it
+// now. No document shows that for a secret output, or for the producer's Terraform state.
+func hasPresentValues(state *observed.State, then observed.Tree, consumer, producer string) bool {
+	ran, deployed := observed.UnitIn(then, consumer), state.Unit(producer)
+	if ran == nil || deployed == nil || slices.Contains(resource.OutputProducers(ran.Kind, ran.Spec), producer) {
+		return false
+	}
+	evidence := observed.Evidence{State: state, Candidate: func(string) (*resource.Unit, string, bool) { return deployed.Unit, deployed.Blob, true }}
+	differs := func(ref *expression.Reference) bool {
+		present, err := evidence.Receipt(producer)
+		if ref.Kind == expression.FromArtifact {
+			present, err = evidence.Artifact(ref)
+		}
+		if err != nil || ref.DeclaresStateRead() {
+			return true
+		}
+		value, err := ref.ValueIn(present.Document)
+		taken, _ := ran.Spec.At(ref.At) // references.Read has found the field
+		return err != nil || !document.Equal(value, taken)
+	}
+	read := references.Read(then, consumer, ran.Spec).From(producer)
+	return len(read) > 0 && !slices.ContainsFunc(read, differs)
 }
 
 // needed returns the Units of the source that must be clean for the selected Units to be released, sorted. These are the counterparts,
 // the Units whose values are promoted, the producers of both, the consumers of new values, and the Units that test any of them through
-// rerunAfter. Content that a Unit keeps needs no proof.
-func (d *draft) needed(selected []string) []string {
+// rerunAfter. Content that a Unit keeps needs no proof, and a passed consumer needs only its tests.
+func (d *draft) needed(selected, passed []string) []string {
 	needed := []string{} // not nil, which would mean all Units
 	// tests must be clean, but their producers need not be.
 	var tests []string
@@ -48,6 +103,7 @@ func (d *draft) needed(selected []string) []string {
 	}
 	own := slices.Clone(needed)
 	add(d.provingProducers(needed)...)
+	passed = slices.DeleteFunc(slices.Clone(passed), func(name string) bool { return slices.Contains(needed, name) })
 	add(slices.Collect(maps.Keys(d.followValues(selected)))...) // after the producers, because the promotion brings nothing from their other producers
 	for _, name := range d.source.Names() {
 		u := d.deployed(name)
@@ -58,7 +114,7 @@ func (d *draft) needed(selected []string) []string {
 			tests = append(tests, name)
 		}
 	}
-	needed = append(needed, tests...)
+	needed = append(slices.DeleteFunc(needed, func(name string) bool { return slices.Contains(passed, name) }), tests...)
 	slices.Sort(needed)
 	return slices.Compact(needed)
 }

@@ -32,17 +32,17 @@ func (d *draft) leaveOut(selected []string) []string {
 	return slices.DeleteFunc(slices.Clone(selected), leftOut.Has)
 }
 
-// services groups the selected Units.
-func (d *draft) services(selected []string) (services []Service) {
+// services groups the selected Units. passed is the result of passedConsumers.
+func (d *draft) services(selected, passed []string) (services []Service) {
 	for _, group := range d.graph.Services(selected) {
-		services = append(services, d.service(group, common(group.Units, selected)))
+		services = append(services, d.service(group, common(group.Units, selected), passed))
 	}
 	return append(services, d.skippedServices()...)
 }
 
 // service returns the facts about the selected Units of one group.
-func (d *draft) service(group selection.Service, units []string) Service {
-	service := Service{Service: group, Needed: d.needed(units)}
+func (d *draft) service(group selection.Service, units, passed []string) Service {
+	service := Service{Service: group, Needed: d.needed(units, passed)}
 	units = slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !d.result.Has(name) })
 	service.Unmet = d.leftOutCompanion(units)
 	for _, name := range units {
