@@ -129,6 +129,7 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		Materializer:      b.materializer(),
 		State:             view.State,
 		Promotion:         from,
+		MayBePromoted:     r.mayBePromoted(view),
 		Followed:          view.Origins().Followed(),
 		Partition:         b.Request.Partition,
 		Partial:           documents.partial,

@@ -45,6 +45,7 @@ var awaitedFor = map[expression.Cause]awaited{
 	expression.StaleReceipt:          receipt,
 	expression.DependencyNotReady:    document,
 	expression.DependencyNotDeployed: receipt,
+	expression.NotPromoted:           promotion,
 	expression.NoPromotion:           promotion,
 	expression.LapsedPromotion:       promotion,
 	expression.BadArtifact:           somethingElse,

@@ -30,6 +30,8 @@ type Input struct {
 	State *observed.State
 	// Promotion serves fromPromotion in direct Units. If it is nil, such references wait.
 	Promotion *Promotion
+	// MayBePromoted is set in a preview of a later promotion. It reports whether that can bring a Unit of a source environment.
+	MayBePromoted func(environment, unit string) bool
 	// Partition is the partition that owns the documents, "" for none.
 	Partition string
 	// Partial is set if Declarations are only a selection of the documents. The Units outside it keep their stored reasons for

@@ -3,6 +3,7 @@ package desired
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -77,6 +78,8 @@ type unitLookup struct {
 	kind      string     // of the Unit
 	imports   *Imports   // of its Stack, nil for none
 	known     func(unit string) bool
+	// mayBePromoted is Input.MayBePromoted, and may be nil.
+	mayBePromoted func(environment, unit string) bool
 }
 
 // Promotion implements expression.Lookup.
@@ -86,6 +89,9 @@ func (l unitLookup) Promotion(unit string, inferred bool) (expression.Evidence, 
 		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NoPromotion}
 	case l.promotion.Lapsed != "":
 		return expression.Evidence{}, &expression.Unavailable{Cause: expression.LapsedPromotion, Detail: l.promotion.Lapsed}
+	case l.awaitsPromotionOf(unit):
+		detail := fmt.Sprintf("the last promotion from %s has no Unit %s", l.promotion.Environment, unit)
+		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NotPromoted, Detail: detail}
 	}
 	u, blob, err := l.promotion.unit(unit)
 	if err != nil {
@@ -97,6 +103,15 @@ func (l unitLookup) Promotion(unit string, inferred bool) (expression.Evidence, 
 	}
 	return expression.Evidence{Document: u.Spec, Fingerprint: blob,
 		Artifact: func(name string) (expression.Evidence, error) { return l.promotion.artifactOf(unit, name) }}, nil
+}
+
+// awaitsPromotionOf reports whether the promotion lacks a Unit that the previewed one may have.
+func (l unitLookup) awaitsPromotionOf(unit string) bool {
+	if l.mayBePromoted == nil {
+		return false
+	}
+	exists := func(path string) bool { return blobIn(l.promotion.Tree, path) != "" }
+	return !slices.ContainsFunc(resource.Representations(resource.UnitsPath+"/"+unit), exists) && l.mayBePromoted(l.promotion.Environment, unit)
 }
 
 // artifactOf returns an artifact that the Receipt of a promoted Unit recorded. A missing one is an error, as a missing Unit is.

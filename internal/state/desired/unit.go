@@ -166,6 +166,7 @@ func (r *resolver) lookup(in *unitInput, planned func(unit string) (expression.E
 		evidence = &own
 	}
 	stored := unitLookup{Evidence: evidence, promotion: r.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
+		mayBePromoted: r.MayBePromoted,
 		known:         func(unit string) bool { return r.inputs[unit] != nil || r.State.Unit(unit) != nil }}
 	var lookup expression.Lookup = stored
 	if planned != nil {
