@@ -48,10 +48,10 @@ func TestAPreviewBesideAServiceThatWasNeverPromoted(t *testing.T) {
 			unit dev/mail; var dev/mail image one; unit prod/mail; var prod/mail image {fromPromotion: {}}; push; var prod/db size large`,
 		Rows: []enginetest.Row{{
 			Name:     "the worktree",
-			Succeeds: preview, Then: "prints large; prints value has not been promoted yet (the last promotion from dev has no Unit mail)",
+			Succeeds: preview, Then: "prints db (1 to create; prints value has not been promoted yet (the last promotion from dev has no Unit mail)",
 		}, {
 			Name: "the next promotion", Given: "push",
-			Succeeds: "plan -e prod", Then: "prints large; omits cannot be planned",
+			Succeeds: "plan -e prod", Then: "prints next-promotion:db (1 to create; omits cannot be planned",
 		}, {
 			Name: "a misspelt Unit", Given: "var prod/mail image {fromPromotion: {unit: mial}}",
 			Refuses: preview, Says: `has no Unit "mial"`, Allows: "var prod/mail image {fromPromotion: {unit: mail}}; " + preview,

@@ -279,13 +279,13 @@ func TestPlanBehindAFailedRelease(t *testing.T) {
 		Name: "other pending work is still promised", Given: "checkout main; release other v2; push; checkout later main; unit dev/new; push",
 		Succeeds: "check passes", Prints: "Already pending…The next deployment makes…`other`…Behind a failed deployment…`app`…Merge to deploy.",
 	}, {
-		Name: "dependsOn does not stop a publication",
+		Name: "dependsOn also stops a publication",
 		Given: "checkout main; stack dev/shop; write modules/site/manifests.yaml {}; release site v1; set template spec.unitTemplates.site " +
 			"{apiVersion: unit.gitopsctr.io/v1, kind: KubernetesManifests, dependsOn: [api], " +
 			"spec: {source: {path: modules/site}, materialize: {type: plain}, delivery: {mode: external}}}; deploy dev; " +
 			"release shop v2; push; break dev/shop/api; pushed fails; checkout later main; release site v2; push; differing-manifests",
-		Succeeds: "check passes", Prints: "merge does not deploy `shop/api` and `shop/web`,…Merge to deploy.",
-		Then: "checkout main; merge-commit later; pushed fails; prints published, although `shop/api` failed",
+		Succeeds: "check passes", Prints: "merge does not deploy `shop/api`…`shop/site`",
+		Then: "checkout main; merge-commit later; pushed fails; show desired/dev:materialized/shop/site/release; stdout v1",
 	}, {
 		Name:     "the teardown of a consumer does not wait",
 		Given:    "checkout main; remove dev/web; push; delete unit -e dev --name web --yes; checkout later main; release other v2; push",
