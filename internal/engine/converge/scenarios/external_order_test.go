@@ -4,13 +4,16 @@ import (
 	"context"
 	"maps"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // An inventoryRenderer lists the objects of a release such as "v1+worker" in its payload's inventory.
@@ -194,4 +197,20 @@ func TestAMovedObjectStaysPublished(t *testing.T) {
 			Allows: "release web v2+worker; deploy dev; release web v2; deploy dev; " + moved,
 		}},
 	}.Run(t)
+}
+
+// An approver's page lists the effects of a prediction, which must include a Unit that waits for no producer of its own.
+func TestThePredictionHasTheGiverOfAnObject(t *testing.T) {
+	w := enginetest.New(t)
+	orderSteps()["inventories"](w, "")
+	w.Do(`unit dev/migrate; manifests dev/web; manifests dev/jobs; set dev/jobs spec.dependsOn [migrate]; release web v1+worker; deploy dev
+		release web v2; release jobs v2+worker; release migrate v2; push`)
+	var request converge.Request
+	request.Environment, request.Authored, request.SourceRevision = "dev", true, "HEAD"
+	outcome, err := w.Engine().PredictConverge(t.Context(), request, nil)
+	w.Check(err)
+	deploysGiver := func(e report.Effect) bool { return e.Unit == "web" && e.Action == report.EffectDeployWhenReady }
+	if !slices.ContainsFunc(outcome.Effects.Units, deploysGiver) {
+		t.Errorf("want a later deployment of web, got %+v", outcome.Effects.Units)
+	}
 }
