@@ -151,7 +151,7 @@ func (o *operation) compare(ctx context.Context, in *intent) error {
 		o.out.Warn("the release changes to server-side apply, because a client-side patch cannot make the change to %s", wording.Some(in.writer.unpatchable, 3))
 	}
 	c := o.comparer(in)
-	err := c.findEffects(ctx)
+	err = c.findEffects(ctx)
 	in.conflicts = cmp.Or(c.rollbackConflict(), in.conflicts)
 	return err
 }
