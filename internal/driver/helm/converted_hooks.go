@@ -30,7 +30,7 @@ func (c *comparer) keepConvertedHooks(all []*effect) {
 		if hook == nil || removal.next != nil || removal.left {
 			continue
 		}
-		c.intent.writer.converted = append(c.intent.writer.converted, removal.Key())
+		c.intent.writer.spared = append(c.intent.writer.spared, removal.Key())
 		switch {
 		case removal.Action == diff.None: // it does not exist
 		case hook.next.HasPolicy(manifest.OnSuccess) && !hook.IsCRD():

@@ -103,7 +103,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	if err == nil {
 		c.keepConvertedHooks(all)
 		c.keepRestoredHooks(all)
-		c.intent.writer.converted = append(c.intent.writer.converted, unownedObjects(all)...)
+		c.intent.writer.spared = append(c.intent.writer.spared, unownedObjects(all)...)
 		all, err = c.withLosses(ctx, all)
 	}
 	c.intent.effects = nil

@@ -100,7 +100,7 @@ func prepareUndo(ctx context.Context, o *operation, failed *intent, revision int
 		e := &in.effects[i]
 		if reason := reasonToSpare(e, failed, o.history); reason != "" {
 			e.leave(reason)
-			in.writer.converted = append(in.writer.converted, e.Key())
+			in.writer.spared = append(in.writer.spared, e.Key())
 			warnings = append(warnings, fmt.Sprintf("%s stays as the failed upgrade left it, because %s; the restored release does not have it", e, reason))
 		}
 	}

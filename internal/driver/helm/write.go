@@ -38,8 +38,8 @@ type writer struct {
 	// deleted are the objects that Helm has deleted in this step. They are not read again, because the same step may have deleted the Role
 	// or the webhook that the request needs.
 	deleted map[manifest.Key]bool
-	// converted are the objects that Helm must not prune, for example because they have become pre hooks of the step.
-	converted []manifest.Key
+	// spared are the objects that Helm must not prune, for example because they have become pre hooks of the step.
+	spared []manifest.Key
 	// clashing are the fields of other managers that the preview has found to be incompatible with each object's manifest. The write
 	// removes them; if the Unit may not do so, the step does not run.
 	clashing map[manifest.Key][]fieldpath.Path

@@ -61,7 +61,7 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 	if originals, err = c.withoutMoved(originals, targets); err != nil {
 		return &kube.Result{}, err
 	}
-	originals = originals.Filter(func(info *resource.Info) bool { return !slices.Contains(c.intent.writer.converted, c.idOf(info).Key()) })
+	originals = originals.Filter(func(info *resource.Info) bool { return !slices.Contains(c.intent.writer.spared, c.idOf(info).Key()) })
 	for _, original := range replaced {
 		if original != nil { // put it before the stored manifest, because Helm uses the first original of an object
 			originals = append(kube.ResourceList{original}, originals...)
