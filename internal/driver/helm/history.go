@@ -68,6 +68,19 @@ func (h history) traceable() history {
 // Unlike a label, it is not inherited by a revision that an operator adds.
 const describedAs = "Deployed by gitopsctr: "
 
+const (
+	// undoneAs is the description of an undo whose target gitopsctr has not deployed. Any other undo has the description of its target.
+	undoneAs = "Restored by gitopsctr after a failed upgrade"
+	// interruptedAs is the prefix of the description of a revision that gitopsctr has found unfinished.
+	interruptedAs = "Interrupted while "
+)
+
+// hasOwnDescription reports whether gitopsctr has written the description of a revision.
+func hasOwnDescription(revision *release.Release) bool {
+	text := revision.Info.Description
+	return text == undoneAs || strings.HasPrefix(text, describedAs) || strings.HasPrefix(text, interruptedAs)
+}
+
 // chartOf returns the chart of a revision that gitopsctr deployed successfully, or "".
 func chartOf(revision *release.Release) chartID {
 	id, ours := strings.CutPrefix(revision.Info.Description, describedAs)

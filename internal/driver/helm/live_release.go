@@ -126,6 +126,6 @@ func (s *liveRelease) failUnfinished(out *transcript.Transcript) error {
 		return nil
 	}
 	out.Warn("revision %d was left %s by an interrupted run, and is now recorded as failed", last.Version, last.Info.Status)
-	last.SetStatus(status.StatusFailed, "Interrupted while "+last.Info.Status.String())
+	last.SetStatus(status.StatusFailed, interruptedAs+last.Info.Status.String())
 	return s.helm.config.Releases.Update(last)
 }

@@ -3,6 +3,7 @@ package helm
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -46,16 +47,17 @@ func (h history) sinceOwnDeployment() history {
 	return h[:max(own, 0)]
 }
 
-// ownMark is part of each description that gitopsctr gives to a revision.
-const ownMark = " by gitopsctr"
+// failedAs matches the description that Helm gives to a failed rollback. Its status does not show that for long, because the next failed
+// rollback marks it as superseded.
+var failedAs = regexp.MustCompile(`^(Rollback|Release) ".*" failed: `)
 
 // isManualRollback reports whether a revision is a successful rollback that gitopsctr did not make. Older versions of Helm record a
 // rollback only in the description, and newer ones let the operator replace that.
 func isManualRollback(revision *release.Release) bool {
 	info := revision.Info
 	isRollback := info.RollbackRevision > 0 || strings.HasPrefix(info.Description, "Rollback to ")
-	succeeded := info.Status == status.StatusDeployed || info.Status == status.StatusSuperseded
-	return isRollback && succeeded && !strings.Contains(info.Description, ownMark)
+	succeeded := (info.Status == status.StatusDeployed || info.Status == status.StatusSuperseded) && !failedAs.MatchString(info.Description)
+	return isRollback && succeeded && !hasOwnDescription(revision)
 }
 
 // A manualRollback is a revision that helm rollback has made.

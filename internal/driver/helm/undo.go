@@ -25,9 +25,6 @@ type upgradeError struct {
 func (e *upgradeError) Error() string { return e.err.Error() }
 func (e *upgradeError) Unwrap() error { return e.err }
 
-// undoneAs is the description of an undo whose target gitopsctr has not deployed. Any other undo has the description of its target.
-const undoneAs = "Restored by gitopsctr after a failed upgrade"
-
 // undoFailure rolls back the failed step of an operation if the Unit asks for that, and returns the error of the deployment. That stays the
 // step's own, cause. A warning says why an upgrade is not undone.
 func undoFailure(ctx context.Context, o *operation, failed *intent, cause error) error {

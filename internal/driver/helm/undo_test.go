@@ -219,3 +219,18 @@ func TestUndoOfAWorkloadThatWasNotReady(t *testing.T) {
 			want: []string{originalError, notUndone, "live: a map[x:one]", "the rollback to revision 1 has failed too"}},
 	})
 }
+
+func TestUndoWithPatchesAndManualRollbacks(t *testing.T) {
+	patched := func(x string) string {
+		return undoing + ", patches: [{patch: {apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {x: " + x + "}}}]"
+	}
+	first := given(refusesHooks, deployed(aOne, patched("good")))
+	aThree := configMap("a", "three")
+	byHand := given(refusesHooks, deployed(aOne, ""), deployed(aTwo, ""), rolledBackByHand(aOne), failedWith(aThree+failsLate, undoing))
+	runScenarios(t, deployingOrUndoing, map[string]scenario{
+		"the earlier patches return":       {given: first, chart: aOne + failsLate, fields: patched("bad"), want: []string{originalError, isUndone, "live: a map[x:good]"}},
+		"their revert is idle":             {given: then(first, failedWith(aOne+failsLate, patched("bad"))), chart: aOne, fields: patched("good"), want: []string{"is up to date"}},
+		"an undo is no rollback by hand":   {given: byHand, chart: aThree, want: []string{"live: a map[x:three]"}},
+		"a rollback by hand still applies": {given: byHand, chart: aTwo, want: []string{"error:", "helm rollback has undone"}},
+	})
+}
