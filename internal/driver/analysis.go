@@ -38,7 +38,7 @@ type Analysis struct {
 	FreshFiles bool
 	// StateFiles lists the files, relative to source.path and possibly outside it, that the spec names to locate the state.
 	StateFiles []string
-	// SettingFiles lists the var, backend and values files, relative to source.path, that the tool reads only because the spec names them.
+	// SettingFiles lists the var, backend, values and fromSops files, relative to source.path, that are read only because the spec names them.
 	SettingFiles []string
 	// Publishes lists the repositories to which the Unit pushes an image. It depends only on the spec.
 	Publishes []PublishedImage

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 )
 
 // analyzeSecrets adds the findings about secret sources, which every kind has. It decrypts nothing: SOPS leaves keys readable.
@@ -18,6 +19,11 @@ func (a *Analysis) analyzeSecrets(kind string, s Subject) {
 		a.Invalid = CheckCiphertext(kind, s.Spec)
 	}
 	a.Warnings = append(a.Warnings, MisplacedSecrets(kind, s.Spec)...)
+	for _, use := range uses {
+		if use.Sops.File != "" {
+			a.SettingFiles = lists.AppendNew(slices.Clip(a.SettingFiles), use.Sops.File)
+		}
+	}
 	if s.Tree == nil {
 		return
 	}

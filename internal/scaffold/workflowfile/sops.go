@@ -29,13 +29,7 @@ var (
 
 // encryptedCandidates returns the files of the repository that a Unit with its source in dir decrypts if they are encrypted.
 func encryptedCandidates(drivers driver.Registry, programs driver.Programs, dir string, u *resource.AuthoredUnit) (files []string) {
-	named := drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).SettingFiles
-	for _, use := range resource.SecretsOf(u.Kind, u.Spec) {
-		if use.Sops.File != "" {
-			named = append(named, use.Sops.File)
-		}
-	}
-	for _, name := range named {
+	for _, name := range drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).SettingFiles {
 		files = append(files, path.Join(dir, name))
 	}
 	if programs.Decrypted != nil {
