@@ -46,6 +46,11 @@ func (c *Committer) Commit(ctx context.Context, t Tree, parents []string, messag
 			return nil, fmt.Errorf("sign commit: %w", err)
 		}
 	}
+	return c.store(t.root, commit)
+}
+
+// store adds a commit with the tree root to the private store.
+func (c *Committer) store(root *tree, commit *object.Commit) (*Snapshot, error) {
 	encoded := &plumbing.MemoryObject{}
 	if err := commit.Encode(encoded); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
@@ -53,7 +58,7 @@ func (c *Committer) Commit(ctx context.Context, t Tree, parents []string, messag
 	commit.Hash = c.objects.create(encoded)
 	c.objects.mark(c.objects.created, commit.Hash, true)
 	c.objects.mark(c.objects.complete, commit.Hash, true)
-	return c.objects.newSnapshot(commit, t.root), nil
+	return c.objects.newSnapshot(commit, root), nil
 }
 
 // identityText removes the characters that would break a commit header, as Git does.

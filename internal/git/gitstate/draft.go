@@ -20,7 +20,8 @@ type draft struct {
 // change is the new state of a name: deleted, a file or a directory.
 type change struct {
 	file plumbing.Hash // of a file, else zero
-	dir  *draft        // of a directory, else nil
+	mode filemode.FileMode
+	dir  *draft // of a directory, else nil
 }
 
 func (c *change) gone() bool { return c.dir == nil && c.file.IsZero() }
@@ -39,7 +40,7 @@ func (d *draft) lookup(name string) (file, dir bool) {
 }
 
 // put writes a file and creates its directories. names are the components of its path.
-func (d *draft) put(names []string, id plumbing.Hash) error {
+func (d *draft) put(names []string, id plumbing.Hash, mode filemode.FileMode) error {
 	name := names[0]
 	file, dir := d.lookup(name)
 	if len(names) == 1 {
@@ -49,17 +50,17 @@ func (d *draft) put(names []string, id plumbing.Hash) error {
 		if !file {
 			d.live++
 		}
-		d.changes[name] = &change{file: id}
+		d.changes[name] = &change{file: id, mode: mode}
 		return nil
 	}
 	if file {
 		return fmt.Errorf("there is a file %q where a directory is needed; delete it first", name)
 	}
 	if dir {
-		return d.open(name).put(names[1:], id)
+		return d.open(name).put(names[1:], id, mode)
 	}
 	below := newDraft(&tree{plain: true})
-	if err := below.put(names[1:], id); err != nil {
+	if err := below.put(names[1:], id, mode); err != nil {
 		return err
 	}
 	d.changes[name] = &change{dir: below}
@@ -152,7 +153,7 @@ func (d *draft) edits(o *objects) []edited {
 			dir := c.dir.build(o)
 			now = entry{name: name, mode: filemode.Dir, id: dir.id, dir: dir}
 		case !c.gone():
-			now = entry{name: name, mode: filemode.Regular, id: c.file}
+			now = entry{name: name, mode: c.mode, id: c.file}
 		}
 		unchanged := !c.gone() && old.id == now.id && old.mode == now.mode
 		if had && unchanged {

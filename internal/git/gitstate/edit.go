@@ -114,7 +114,7 @@ func (c *Committer) apply(d *draft, e Edit) error {
 			return fmt.Errorf("blob %s: %w", id, err)
 		}
 	}
-	return d.put(names, id)
+	return d.put(names, id, filemode.Regular)
 }
 
 // Draft applies edits to base and returns the result as a snapshot. Its commit has no parent and must not be published.

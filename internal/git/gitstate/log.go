@@ -15,6 +15,8 @@ type LogEntry struct {
 	// Parent is the first parent.
 	Parent string
 	Paths  []string
+	// PickedFrom is the commit that a pick was made from, and "" for any other commit.
+	PickedFrom string
 }
 
 // Log visits a commit and its first-parent ancestors, newest first, until visit returns false. It omits the root commit. Commits are
@@ -69,7 +71,8 @@ func (r *logReader) entry(ctx context.Context, id plumbing.Hash) (LogEntry, erro
 	if r.parent, err = r.read(ctx, plumbing.NewHash(commit.parents[0])); err != nil {
 		return LogEntry{}, err
 	}
-	entry = LogEntry{Revision: commit.Revision(), Subject: commit.Subject(), Title: commit.Title(), Parent: r.parent.Revision()}
+	entry = LogEntry{Revision: commit.Revision(), Subject: commit.Subject(), Title: commit.Title(), Parent: r.parent.Revision(),
+		PickedFrom: commit.pickedFrom}
 	for _, d := range commit.Since(r.parent) {
 		entry.Paths = append(entry.Paths, d.Path)
 	}

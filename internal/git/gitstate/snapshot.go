@@ -20,6 +20,8 @@ type Snapshot struct {
 	author   string
 	when     time.Time
 	parents  []string
+	// pickedFrom is set for a pick.
+	pickedFrom string
 }
 
 var (
@@ -107,7 +109,7 @@ func (o *objects) snapshot(id plumbing.Hash) (*Snapshot, error) {
 func (o *objects) newSnapshot(c *object.Commit, root *tree) *Snapshot {
 	s := &Snapshot{
 		files: files{root: root, content: blobs{o}}, objects: o, revision: c.Hash.String(), message: c.Message,
-		author: c.Author.Name, when: c.Committer.When,
+		author: c.Author.Name, when: c.Committer.When, pickedFrom: pickedFrom(c),
 	}
 	for _, p := range c.ParentHashes {
 		s.parents = append(s.parents, p.String())
