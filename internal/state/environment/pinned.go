@@ -53,9 +53,11 @@ func (r *Repository) keeperOf(rules Rules, head *gitstate.Snapshot, state *obser
 	}
 	keeper := &pins.Keeper{Store: r.Store, Environment: s.Environment, Desired: s.Refs.Desired, Gated: rules.Gated(), Now: time.Now, Lost: r.LostPin}
 	unportable := cmp.Or(resource.CheckPortable("", s.Project.Document), resource.CheckPortable("", s.Configuration.Document))
-	if unportable != nil || !portable(state) {
+	// The documents of a hotfix may be older than the policy.
+	if unportable != nil || !portable(state) || origin.RecordsAt(head).Proven() {
 		keeper.LockOnly = true
 		keeper.Sources = pins.SourcesOf(state, origin.RecordsAt(head))
+		required = append(required, pins.NewPicks(r.Store.History, keeper.Sources)...)
 		keeper.SourcesAt = func(ctx context.Context, revision string) (pins.Sources, error) { return r.sourcesAt(ctx, s, revision) }
 	}
 	return keeper, required, nil

@@ -28,8 +28,7 @@ const (
 func (l ledger) after(sources Sources) ledger {
 	next := ledger{}
 	for subject, commit := range sources {
-		earlier := slices.DeleteFunc(slices.Clone(l[subject]), func(c string) bool { return c == commit })
-		next.set(subject, slices.Insert(earlier, 0, commit))
+		next.set(subject, l.renewed(subject, commit))
 	}
 	// A rollback can bring back a removed or renamed Unit. Its commits expire with the releases of its Stack or, if that is gone too,
 	// with those of the environment.
@@ -43,12 +42,27 @@ func (l ledger) after(sources Sources) ledger {
 		if !stackExists {
 			ages = anyReleased
 		}
-		if justRemoved := commits[0] != absent; justRemoved || ages {
+		if of, listsPicks := strings.CutSuffix(subject, picksSuffix); !listsPicks {
+			ages = ages || commits[0] != absent // it was just removed
+		} else if sources[of] != "" {
+			ages = l.changes(of, sources[of])
+		}
+		if ages {
 			commits = slices.Concat([]string{absent}, commits)
 		}
 		next.set(subject, commits)
 	}
 	return next
+}
+
+// renewed returns the commits of a subject, with one of them or another as the newest.
+func (l ledger) renewed(subject, commit string) []string {
+	return slices.Insert(slices.DeleteFunc(slices.Clone(l[subject]), func(c string) bool { return c == commit }), 0, commit)
+}
+
+// changes reports whether a commit is not the newest one of a subject.
+func (l ledger) changes(subject, commit string) bool {
+	return len(l[subject]) == 0 || l[subject][0] != commit
 }
 
 // releasedStacks reports for each Stack in sources whether it gets files from a commit that none of its Units has yet. So a release
@@ -73,7 +87,11 @@ func (l ledger) releasedStacks(sources Sources) map[string]bool {
 
 // set stores the newest of a subject's commits, unless none is left.
 func (l ledger) set(subject string, commits []string) {
-	commits = commits[:min(len(commits), retainedReleases)]
+	limit := retainedReleases
+	if strings.HasSuffix(subject, picksSuffix) {
+		limit = retainedWithPicks
+	}
+	commits = commits[:min(len(commits), limit)]
 	if slices.ContainsFunc(commits, func(c string) bool { return c != absent }) {
 		l[subject] = commits
 	}

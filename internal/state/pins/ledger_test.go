@@ -18,15 +18,21 @@ func TestLedger(t *testing.T) {
 		{"nor with the steps of one release", "s/a=1; s/b=2; s/b=2 s/c=2; s/b=2 s/c=2 s/d=2", "1 2"},
 		{"nor with new documents", "s/a=1; s/b=2; s/b=2 s/b:documents=3; s/b=2 s/b:documents=4", "1 2 3 4"},
 		{"a removed Stack expires with any releases", "s/a=1 b=2; b=2; b=3; b=4", "2 3 4"},
+		{"a pick stays for 50 releases", "a=pick" + strings.Repeat("; a=1; a=2", 24) + "; a=3", "1 2 3 pick"},
+		{"and expires with the next", "a=pick" + strings.Repeat("; a=1; a=2", 24) + "; a=3; a=4", "2 3 4"},
+		{"but not with those of other Units", "a=pick; a=1; a=2; a=3" + strings.Repeat("; a=3 b=1; a=3 b=2", 30), "1 2 3 pick"},
 	} {
 		var l ledger
 		for publication := range strings.SplitSeq(c.publications, ";") {
 			sources := Sources{}
+			var picked []string
 			for field := range strings.FieldsSeq(publication) {
 				subject, commit, _ := strings.Cut(field, "=")
-				sources[subject] = commit
+				if sources[subject] = commit; commit == "pick" {
+					picked = append(picked, subject)
+				}
 			}
-			if l = parseLedger(l.after(sources).String()); !l.isAt(sources) {
+			if l = parseLedger(l.afterPicks(sources, picked).String()); !l.isAt(sources) {
 				t.Errorf("%s: repeating %q changes the ledger", c.name, publication)
 			}
 		}

@@ -16,7 +16,7 @@ func (k *Keeper) lockForPublication(ctx context.Context, refs map[string]string,
 	if err != nil {
 		return none, err
 	}
-	// Without Stacks the lock is optional, so that a repository whose rules reject it can still publish.
+	// Without Stacks and new picks the lock is optional, so that a repository whose rules reject it can still publish.
 	optional := len(required) == 0
 	addsNothing := before.isAt(k.Sources) && (branch != k.Desired || len(before) == 0)
 	if optional && addsNothing && refs[LockRef(branch)] == "" {
@@ -27,7 +27,11 @@ func (k *Keeper) lockForPublication(ctx context.Context, refs map[string]string,
 	if required, err = k.pushable(ctx, refs, required, fresh); err != nil {
 		return none, err
 	}
-	retain, err := k.retainReleases(ctx, refs, required, before.after(k.Sources))
+	next, err := k.ledgerAfter(ctx, before)
+	if err != nil {
+		return none, err
+	}
+	retain, err := k.retainReleases(ctx, refs, required, next)
 	if err != nil {
 		return none, err
 	}
@@ -99,7 +103,11 @@ func (k *Keeper) updateLock(ctx context.Context, refs map[string]string, require
 			return err
 		}
 	}
-	return k.pushRetainingLock(ctx, refs, required, before.after(k.Sources))
+	next, err := k.ledgerAfter(ctx, before)
+	if err != nil {
+		return err
+	}
+	return k.pushRetainingLock(ctx, refs, required, next)
 }
 
 // finishedLocks returns the locks of the environment's candidates that can no longer be merged, and those that have neither a branch nor

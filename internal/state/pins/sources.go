@@ -2,6 +2,7 @@ package pins
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
@@ -10,6 +11,7 @@ import (
 // Sources are the commits that a desired state was made from, by subject. A subject is one of these:
 //
 //	UNIT            the files of a Unit, by its qualified name
+//	UNIT:promoted   the files that a proven promotion gave it, if its document has others, as while it waits
 //	UNIT:documents  the documents that a proven promotion gave it
 //	NAME:template   the source of a StackTemplate
 //	:documents      the documents of the last promotion
@@ -22,6 +24,11 @@ func SourcesOf(state *observed.State, promotions origin.Records) Sources {
 	for _, name := range state.Names() {
 		sources[name] = state.Unit(name).SourceRevision()
 		sources[name+":documents"] = promoted.Unit(name).Promotion.SpecificationRevision
+	}
+	for _, name := range slices.Concat(state.Names(), state.Blocks.Units()) {
+		if files := promoted.Unit(name).Revision; files != sources[name] {
+			sources[name+promotedSuffix] = files
+		}
 	}
 	roots, _ := state.Roots.All()
 	for _, root := range roots {
