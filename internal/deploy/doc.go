@@ -11,6 +11,7 @@
 //
 //   - promotion/sourceenv reads the environment that is promoted from.
 //   - promotion/content chooses the files and documents that a promotion brings.
+//   - promotion/picks makes the commits that have an environment's own settings without unreleased code.
 //   - history says what an environment has run, and release finds the desired commit that a tag names.
 //   - inputs compares the input files of Units between commits.
 //

@@ -21,15 +21,11 @@ const (
 	Replan
 	// RestoreEarlier rolls back to the release before the target of a failed rollback.
 	RestoreEarlier
-	// OverrideFile promotes settings that have been moved from a var file to the document.
-	OverrideFile
 	// ApproveLosses deploys with the approval codes of some losses.
 	ApproveLosses
 	// ApprovePlan repeats a planned promotion with the approval codes of its plan, and ReleasePlan with only the plan's ID.
 	ApprovePlan
 	ReleasePlan
-	// DeployEdit promotes a hotfix that has only one edit of the settings.
-	DeployEdit
 	// NewValues marks the LiftHold, the Converge and the KeepRestored that give a rolled-back Unit the present values of its producers.
 	// They are steps of one remedy, for one environment.
 	NewValues
@@ -80,11 +76,9 @@ var intents = map[Intent]string{
 	Update:               "to bring it up to date",
 	Replan:               "to plan again, because the source has changed between these plans",
 	RestoreEarlier:       "if that release cannot be deployed, to restore the one before it",
-	OverrideFile:         "to deploy a value in one step, undo its edit, set it in the Unit's variables, which override the file, and then",
 	ApproveLosses:        "to approve these losses",
 	ApprovePlan:          "to approve this plan and deploy it",
 	ReleasePlan:          "to release exactly this plan",
-	DeployEdit:           "to deploy only that edit, as a hotfix",
 	NewValuesAfterRevert: "if the old values no longer work, first revert the release of this Unit, and then",
 }
 

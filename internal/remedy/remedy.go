@@ -31,8 +31,6 @@ type Remedy struct {
 	Converges bool
 	// Release is the state of the Source to promote, or "" for the default. Hotfix is the commit of a hotfix, or "".
 	Release, Hotfix string
-	// Preparation is the shell script that pushes the branch of the Hotfix, with one command in each line, or "".
-	Preparation string
 	// PlanID makes a Promote release only that plan. Only the form takes it.
 	PlanID string
 	// Flags are further arguments of the promotion that the remedy repeats. The form has no fields for them: its job keeps its inputs.
@@ -191,11 +189,8 @@ func (r Remedy) printed() Remedy {
 // Short returns the command line with the short flag for the environment, for the next step of a status or a terminal.
 func (r Remedy) Short() string { return strings.Replace(r.Command(), " --environment ", " -e ", 1) }
 
-// String returns the purpose and the command, which follows its Preparation.
+// String returns the purpose and the command.
 func (r Remedy) String() string {
-	if r.Preparation != "" {
-		return r.Purpose() + ":\n" + r.Preparation + " &&\n" + r.Command()
-	}
 	return r.Purpose() + ": " + r.Command()
 }
 

@@ -139,9 +139,6 @@ func (e *Explanation) Problem(severity Severity) Problem {
 	for _, r := range e.Remedies {
 		fix += separator + r.String()
 		separator = "; "
-		if r.Preparation != "" { // its lines are pasted into a shell
-			separator = "\n"
-		}
 	}
 	for _, advice := range slices.Concat(e.Advice, e.Hints) {
 		fix += separator + advice.String()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -258,7 +259,8 @@ func (k ageCheck) findNewerRelease(ctx context.Context, stale *OlderError) (*Old
 		if slices.Contains(k.builder.Promoting.Replaces, current.Source().Revision) {
 			continue
 		}
-		if newer, err := k.reader.precedes(ctx, ours, current.Source().Revision); newer || err != nil {
+		newer, err := k.reader.Store.History.CodePrecedes(ctx, ours, current.Source().Revision)
+		if err := gitstate.UnlessLost(ctx, err); newer || err != nil {
 			stale.Ours = ours
 			stale.Theirs = current.Source().Revision
 			return stale, err

@@ -18,8 +18,9 @@ const (
 	comparisonsPerSearch = 8 // each may index two trees
 )
 
-// LastChange names the last first-parent commit that changed the inputs of a Unit, as of its source revision. If it does not find
-// that commit within the limits, the name has only the source revision. The subject is not redacted.
+// LastChange names the last first-parent commit that changed the inputs of a Unit, as of its source revision. Picks do not count, so a
+// release keeps the name of its code. If it does not find that commit within the limits, the name has only the source revision. The subject is
+// not redacted.
 func (c *Comparer) LastChange(ctx context.Context, u Unit) report.ReleaseName {
 	if commit, found := c.findLastChange(ctx, u); found {
 		return report.ReleaseName{Revision: commit.Revision, Subject: commit.Title}
@@ -55,6 +56,10 @@ func (c *Comparer) findLastChange(ctx context.Context, u Unit) (_ gitstate.LogEn
 	mayBeInput := func(file string) bool { return !c.ignores(file) && filter().matches(file) }
 	visited, compared := 0, 0
 	for commit := range c.store.History.BestEffortLog(ctx, revision) {
+		if commit.PickedFrom != "" && commit.Revision == revision {
+			revision = commit.Parent
+			continue
+		}
 		changes := commit.Parent == "" || slices.ContainsFunc(commit.Paths, isInput)
 		if !changes && slices.ContainsFunc(commit.Paths, mayBeInput) {
 			files, err := c.Changed(ctx, u, commit.Parent, commit.Revision)

@@ -1,6 +1,7 @@
 package changelog
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -87,7 +88,7 @@ func (r *reader) between(ctx context.Context, base string, c content) ([]string,
 			counts, err = c.concerns(ctx, entry)
 		}
 		if counts {
-			commits = append(commits, entry.Revision)
+			commits = append(commits, cmp.Or(entry.PickedFrom, entry.Revision))
 		}
 		later = append(later, entry)
 		return len(later) < r.limit, err

@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/check"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
-	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -88,11 +87,6 @@ func (p nextPromotion) adviseSettings(ctx context.Context, revision string, run 
 	for _, advice := range p.op.Promote.UnpromotedSettings(ctx, p.View, revision) {
 		if !slices.ContainsFunc(run.NextPromotion, func(u report.UnitResult) bool { return slices.Contains(advice.About, u.Unit) }) {
 			continue
-		}
-		// The hotfix of a stranded edit would copy it from the planned commit, which may not have been reviewed.
-		if slices.ContainsFunc(advice.Remedies, func(r remedy.Remedy) bool { return r.Preparation != "" }) {
-			advice = advice.Advising("once it is merged, `status` gives the commands that deploy it alone, as a hotfix")
-			advice.Remedies = nil
 		}
 		if p.request.Unmerged {
 			advice = advice.After("after the merge, ")

@@ -195,7 +195,7 @@ func (in *incoming) lost(ctx context.Context, name string) (loss, error) {
 		if next == "" && f.Name == name { // its own files have moved
 			next = in.release.Units[name].Revision
 		}
-		commits, err := in.op.Sources.Lacking(ctx, f.Content(in.files), next)
+		commits, err := in.op.Sources.Lacking(ctx, f.Content(in.files).PickedFrom(in.envs.revision), next)
 		if err != nil {
 			return loss{}, err
 		}

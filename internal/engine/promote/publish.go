@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -69,7 +70,25 @@ func (pub publisher) push(ctx context.Context) (apply.Applied, untested, error) 
 	if err == nil && pub.promotion.order.Dry { // Apply does not call confirm in a dry run
 		found, err = pub.check(ctx, done.View, done.Candidate)
 	}
-	return done, found, err
+	return done, found, pub.explainRefusedPicks(err)
+}
+
+// explainRefusedPicks adds the remedy to the error of a push that the server has rejected, if it had new picks. They cannot be signed.
+func (pub publisher) explainRefusedPicks(err error) error {
+	p := pub.promotion
+	if !transport.Rejected(err) || p.content.release == nil {
+		return err
+	}
+	for _, name := range p.content.release.Names() {
+		start, hasPicks := p.content.release.PickedOnto[name]
+		if !hasPicks {
+			continue
+		}
+		return report.Explain("nothing was promoted, because the server has refused a push with an unsigned commit for the settings of `%s`", name).
+			Quoting(err.Error()).
+			Advising("if it requires signed commits, repeat the edit on a branch from commit `%s`, and promote that as a hotfix", report.Abbreviate(start)).Err()
+	}
+	return err
 }
 
 // check runs the guards that only a promotion has.

@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// UnpromotedSettings returns the advice to run promote --settings, if that would change Units with the documents at revision. If stranded
+// UnpromotedSettings returns the advice to run promote --settings, if that would change Units with the documents at revision. If waiting
 // edits refuse that promotion, it explains those. It returns nil if the promotion would change nothing or be refused for another reason.
 // An empty revision is HEAD. It logs nothing.
 func (op *Operation) UnpromotedSettings(ctx context.Context, view *environment.View, revision string) []*report.Explanation {
@@ -23,8 +23,8 @@ func (op *Operation) UnpromotedSettings(ctx context.Context, view *environment.V
 		return nil
 	}
 	source, units, err := trial.previewSettings(ctx, view, revision)
-	if stranded, ok := errors.AsType[*content.StrandedError](err); ok {
-		return stranded.Edits
+	if waiting, ok := errors.AsType[*content.WaitingError](err); ok {
+		return waiting.Edits
 	}
 	if err != nil || len(units) == 0 {
 		return nil

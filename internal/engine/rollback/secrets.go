@@ -8,7 +8,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -80,10 +82,16 @@ func (s olderSecrets) facts() (facts []report.Fact) {
 }
 
 // warnAboutSecrets adds a warning to the result of each Unit that gets older secrets.
-func (op *Operation) warnAboutSecrets(older olderSecrets, results []report.UnitResult) {
+func (op *Operation) warnAboutSecrets(view *environment.View, older olderSecrets, results []report.UnitResult) {
 	for i := range results {
 		if r := &results[i]; len(older[r.Unit]) > 0 {
 			e := report.Explain("the rollback restores older SOPS secrets from %s", report.AllNames(older[r.Unit])).Advising("check that they are still valid")
+			if view.Promotions().Proven() {
+				settings := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Units: []string{r.Unit}, Settings: true,
+					Flags: []string{"--lift-hold"}, Converges: true}
+				e = e.Advising("to deploy the present ones with the restored code, lift the hold and promote only the settings").
+					Hinting("the command for both is: %s", settings.Command())
+			}
 			r.AddWarning(e)
 			op.Report.Emit(report.Notef("WARN", "%s: %s", r.Unit, e))
 		}

@@ -253,5 +253,5 @@ func (s *steps) finish(d draft, outcome operation.Outcome, state *observed.State
 func (s *steps) addFindings(d draft, run *report.Run) {
 	run.Problems = append(run.Problems, d.notices...)
 	s.warn.pinnedInputs(d.advised, run.Units)
-	s.op.warnAboutSecrets(d.older, run.Units)
+	s.op.warnAboutSecrets(d.after, d.older, run.Units)
 }

@@ -156,7 +156,6 @@ func (o Options) belowFact(p report.Problem) (text string) {
 	}
 	const indent = "    "
 	for _, r := range o.usable(e.Remedies) {
-		text += preparation(r)
 		text += "\n  - " + o.withCommandLines(wording.Capitalize(o.advising(prose).Remedy(r)), indent)
 	}
 	hasStoppedRun := p.Severity != report.Notice && slices.ContainsFunc(e.Remedies, remedy.Remedy.Unblocks)
@@ -173,17 +172,6 @@ func (o Options) belowFact(p report.Problem) (text string) {
 		text += "\n\n  " + strings.ReplaceAll(strings.TrimSpace(foldedDetails(e.Details)), "\n\n", "\n\n  ")
 	}
 	return text
-}
-
-// preparation renders the list item that precedes a remedy with a Preparation, or returns "".
-func preparation(r remedy.Remedy) string {
-	switch {
-	case r.Preparation == "":
-		return ""
-	case len(r.Preparation) > longestText:
-		return "\n  - First push a branch with the commands in the log"
-	}
-	return "\n  - First push a branch:" + strings.ReplaceAll("\n"+strings.TrimSpace(fenced(r.Preparation, "sh")), "\n", "\n    ")
 }
 
 // foldedDetails renders the Details of an Explanation. They get no capital letter, because they may start with a name or a path.

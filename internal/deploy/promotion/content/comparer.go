@@ -156,7 +156,7 @@ func (c *comparer) behindCounterpart(ctx context.Context, u *unit, revision stri
 	if err != nil || len(changed) == 0 {
 		return false, err
 	}
-	return c.reader.Store.History.IsAncestor(ctx, revision, theirs.Source.Revision)
+	return c.reader.Store.History.CodePrecedes(ctx, revision, theirs.Source.Revision)
 }
 
 // heldBack returns the commits of the request that a Unit's chosen files lack, and the files that differ.

@@ -79,6 +79,8 @@ type Release struct {
 	Replaces []string
 	// Patched are the Units to which a hotfix or a setting gives other documents or files. It releases the others as they are.
 	Patched []string
+	// PickedOnto has, for each Unit that gets new picks, the commit below them.
+	PickedOnto map[string]string
 	// Notes describe the commits that the promotion brings and holds back. Warnings describe its risks.
 	Notes, Warnings []report.Note
 	// Unproven describes the new content that the source has not run.

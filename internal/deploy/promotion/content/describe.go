@@ -135,8 +135,8 @@ func (d *describer) describeMove(ctx context.Context, u *unit, has inputs.Unit, 
 	return files, nil
 }
 
-// lostCommits lists the commits that some changed files of a Unit lose. The hotfix of a stranded setting is a copy of a merged edit, so it
-// is not lost if the chosen commit has that edit in its history.
+// lostCommits lists the commits that some changed files of a Unit lose. A pick or a hotfix of its own files may be a copy of a merged edit,
+// and is then not lost.
 func (d *describer) lostCommits(ctx context.Context, u *unit, files []string, current, chosen string) (string, error) {
 	lost, err := d.promotions.Commits(ctx, current, files, chosen)
 	if err != nil || lost == "" {
@@ -150,7 +150,8 @@ func (d *describer) lostCommits(ctx context.Context, u *unit, files []string, cu
 	if err != nil {
 		return "", err
 	}
-	unmerged, err := d.promotions.Unmerged(ctx, d.promotions.Documents(current, without(files, shared)), chosen)
+	own := d.promotions.Documents(current, without(files, shared)).PickedFrom(d.requestedRevision(u))
+	unmerged, err := d.promotions.Unmerged(ctx, own, chosen)
 	if err != nil || unmerged != "" {
 		return lost, err
 	}

@@ -44,7 +44,8 @@ type draft struct {
 
 func newDraft(compare *comparer) *draft {
 	return &draft{comparer: compare, units: map[string]*unit{}, members: map[string][]string{}, skippedStacks: map[string]string{},
-		shared: map[string]*observed.Root{}, adopted: map[root]*builder.Version{}, result: Release{otherTexts: map[string]string{}}}
+		shared: map[string]*observed.Root{}, adopted: map[root]*builder.Version{},
+		result: Release{PickedOnto: map[string]string{}, otherTexts: map[string]string{}}}
 }
 
 // A unit is a declared Unit of the target, with the choices made for it.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/picks"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -32,7 +33,7 @@ func (d *draft) chooseProvenFiles(ctx context.Context, u *unit, pending string) 
 }
 
 // takeProvenFiles chooses a commit at which the shared files are those that the counterpart runs. It tries the commit of the
-// documents, the last edit of the Unit's own files, its current commit, and then the counterpart's.
+// documents, the last edit of the Unit's own files, its current commit, and then the counterpart's. The last three may need picks.
 func (d *draft) takeProvenFiles(ctx context.Context, u *unit) error {
 	u.choice.Revision = d.requestedRevision(u)
 	unproven, err := d.unprovenFiles(ctx, u, u.choice.Revision)
@@ -49,32 +50,36 @@ func (d *draft) takeProvenFiles(ctx context.Context, u *unit) error {
 	if err != nil {
 		return err
 	}
-	u.choice.Revision = current
-	if stays, err := d.canStayAt(ctx, u, current, edit); err != nil || stays {
+	stays, err := d.canStayAt(ctx, u, current, edit)
+	if err != nil {
 		return err
 	}
-	u.choice.Revision = cmp.Or(edit, u.counterpart.Source().Revision)
+	u.choice.Revision = current
+	if !stays {
+		u.choice.Revision = cmp.Or(edit, u.counterpart.Source().Revision)
+	}
+	base := u.choice.Revision
+	if err := d.keepOwnFiles(ctx, u); err != nil {
+		return err
+	}
 	if !d.files.Exist(ctx, u.Unit.Source(), u.choice.Revision) {
-		u.skipped = fmt.Sprintf("%s runs commit %s, which does not have all of its inputs", d.From.Environment, report.Abbreviate(u.choice.Revision))
+		u.skipped = fmt.Sprintf("%s runs commit %s, which does not have all of its inputs", d.From.Environment, report.Abbreviate(base))
 	}
 	return nil
 }
 
 // provenOwnEdit returns the last first-parent commit after the counterpart's that changed a Unit's own files, such as prod.tfvars. It
-// returns "" unless that commit has the shared files that the counterpart runs. current is the Unit's commit, or "".
+// returns "" unless that commit has the shared files that the counterpart runs, and so has the rest of its merge. current is the Unit's
+// commit, or "".
 func (d *draft) provenOwnEdit(ctx context.Context, u *unit, current string) (edit string, _ error) {
 	given, tested := d.requestedRevision(u), u.counterpart.Source().Revision
 	var own []string
 	for _, from := range []string{tested, cmp.Or(current, tested)} { // a restored file differs only from the current one
-		changed, err := d.files.Changed(ctx, d.inputsOf(u), from, given)
+		changed, _, err := d.changesBetween(ctx, u, from, given)
 		if err != nil {
 			return "", err
 		}
-		shared, err := d.sharedChanges(ctx, u, from, given)
-		if err != nil {
-			return "", err
-		}
-		own = lists.Union(own, without(changed, shared))
+		own = lists.Union(own, changed)
 	}
 	if len(own) == 0 {
 		return "", nil
@@ -87,6 +92,14 @@ func (d *draft) provenOwnEdit(ctx context.Context, u *unit, current string) (edi
 		return "", err
 	}
 	if unproven, err := d.unprovenFiles(ctx, u, edit); err != nil || len(unproven) > 0 {
+		return "", err
+	}
+	shared, err := d.sharedChanges(ctx, u, edit, given)
+	if err != nil {
+		return "", err
+	}
+	rest := picks.Branch{Store: d.reader.Store, Code: edit, Fork: edit, Head: given, Unreleased: shared}
+	if splits, err := rest.SplitsMerge(ctx, edit); splits || err != nil {
 		return "", err
 	}
 	return edit, nil

@@ -20,6 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -138,6 +139,8 @@ func (r *repository) play(history string) {
 			r.git("checkout", "--quiet", "-b", "fix", "first")
 		case "back":
 			r.git("checkout", "--quiet", "-")
+		case "rebase":
+			gittest.Author("forge").Run(r.t, r.clone, "rebase", "--quiet", "--force-rebase", "first")
 		case "lose":
 			r.loseHead()
 		case "add-blog":
@@ -209,12 +212,16 @@ func (r *repository) choose(selection resource.PromotionSelection) (string, erro
 	if !release.Has("shop/app") {
 		return release.Warnings[0].Word + " shop/app", nil
 	}
-	return r.describe(release, units["shop/app"].Unit.Spec.Path("terraform", "variables")), nil
+	commit, err := environments.Store.SourceSnapshot(ctx, release.Units["shop/app"].Revision)
+	r.check(err)
+	return r.describe(release, commit, units["shop/app"].Unit.Spec.Path("terraform", "variables")), nil
 }
 
-func (r *repository) describe(release *content.Release, variables *document.Node) string {
+func (r *repository) describe(release *content.Release, commit *gitstate.Snapshot, variables *document.Node) string {
 	file := func(part string) string {
-		return strings.TrimPrefix(r.git("show", release.Units["shop/app"].Revision+":"+parts[part]), "# ")
+		data, err := commit.ReadFile(parts[part])
+		r.check(err)
+		return strings.TrimPrefix(string(data), "# ")
 	}
 	var words []string
 	for _, word := range append([]string{file("shared"), file("own"), variables.Get("size").Str(), variables.Get("tier").Str()}, release.Names()...) {

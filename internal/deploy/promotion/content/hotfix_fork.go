@@ -102,12 +102,3 @@ func (h *hotfix) changesFiles(ctx context.Context, name, fork string) (bool, err
 	changed, err := h.files.Changed(ctx, inputs.OfDesired(h.Target.Environment, u.Unit), fork, h.documents.Revision)
 	return len(changed) > 0, err
 }
-
-// lastSpecification returns the specification revision of the target's last promotion, or "".
-func (h *hotfix) lastSpecification() string {
-	last, _ := h.Target.Promotions().Last() // a promotion replaces an invalid record
-	if last == nil {
-		return ""
-	}
-	return last.SpecificationRevision
-}

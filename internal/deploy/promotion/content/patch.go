@@ -65,6 +65,15 @@ func (p *patch) readRequest(ctx context.Context) (err error) {
 	return err
 }
 
+// lastSpecification returns the specification revision of the target's last promotion, or "".
+func (p *patch) lastSpecification() string {
+	last, _ := p.Target.Promotions().Last() // a promotion replaces an invalid record
+	if last == nil {
+		return ""
+	}
+	return last.SpecificationRevision
+}
+
 // compose prepares the documents of the named Units. They start as those of the request. Each document that the patch has not changed
 // is replaced with the version that the target runs. compose also chooses the template texts that are kept.
 func (p *patch) compose(ctx context.Context, names []string, decide func(context.Context, string) (*decision, error)) (err error) {

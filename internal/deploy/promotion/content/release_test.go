@@ -9,6 +9,7 @@ import (
 func TestRelease(t *testing.T) {
 	t.Parallel()
 	runTable(t, resource.PromotionSelection{}, []row{
+		{name: "leaves own files that were rebased with later shared ones", history: "own2 shared2 rebase", want: ""},
 		{name: "takes HEAD if the source runs its shared files", history: "shared2 deploy own2", want: "shared2 own2"},
 		{name: "keeps its files and takes HEAD's documents", history: "own2 release shared2 own3 document2", want: "own2 document2"},
 		{name: "takes the counterpart's commit", history: "shared2 deploy shared3 own2", want: "shared2"},

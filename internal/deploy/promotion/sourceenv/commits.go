@@ -1,6 +1,7 @@
 package sourceenv
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -17,12 +18,20 @@ const (
 )
 
 // Commits lists the first-parent commits of head that change any of the sorted files, newest first. It leaves out the histories of the
-// known commits. The result is for messages, and "" if there are none.
+// known commits, and the edits that those have picked. A pick is listed as the commit that it was made from. The result is for messages, and
+// "" if there are none.
 func (r Reader) Commits(ctx context.Context, head string, files []string, known ...string) (string, error) {
+	has, err := r.readKnown(ctx, known)
+	if err != nil {
+		return "", err
+	}
 	var found commitList
-	err := r.Store.Changes(ctx, head, files, known, func(c gitstate.LogEntry) (bool, error) {
-		found.add(c)
-		return !found.full(), nil
+	err = r.Store.Changes(ctx, head, files, has.code, func(c gitstate.LogEntry) (bool, error) {
+		isKnown, err := r.hasEdit(ctx, has, c, files)
+		if !isKnown {
+			found.add(c)
+		}
+		return !found.full(), err
 	})
 	return found.text(), err
 }
@@ -55,7 +64,7 @@ func (r Reader) addWithMerged(ctx context.Context, found *commitList, head strin
 type commitList struct{ names []string }
 
 func (l *commitList) add(c gitstate.LogEntry) {
-	l.names = append(l.names, report.ReleaseName{Revision: c.Revision, Subject: c.Title}.String())
+	l.names = append(l.names, report.ReleaseName{Revision: cmp.Or(c.PickedFrom, c.Revision), Subject: c.Title}.String())
 }
 
 func (l *commitList) full() bool { return len(l.names) > searchedCommits }

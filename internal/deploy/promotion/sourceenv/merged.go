@@ -19,6 +19,14 @@ type Content struct {
 	Commit string
 	// Changed returns those of the files that differ between two commits, sorted.
 	Changed func(ctx context.Context, from, to string) ([]string, error)
+	// mainline is set by PickedFrom.
+	mainline string
+}
+
+// PickedFrom returns a Content whose picks also count as merged if the history of mainline has their edits.
+func (c Content) PickedFrom(mainline string) Content {
+	c.mainline = mainline
+	return c
 }
 
 // Content returns the input files as a Content.
@@ -45,7 +53,11 @@ func (r Reader) Unmerged(ctx context.Context, c Content, head string) (string, e
 	if differing, err := c.Changed(ctx, c.Commit, head); err != nil || len(differing) == 0 {
 		return "", err
 	}
-	base, err := r.Store.History.MergeBase(ctx, head, c.Commit)
+	code, err := r.Store.History.BeforePicks(ctx, c.Commit) // the search would otherwise read the whole history
+	if err != nil {
+		return "", err
+	}
+	base, err := r.Store.History.MergeBase(ctx, head, code)
 	if err != nil || base == c.Commit {
 		return "", err
 	}
@@ -54,6 +66,9 @@ func (r Reader) Unmerged(ctx context.Context, c Content, head string) (string, e
 	}
 	files, err := c.Changed(ctx, base, c.Commit)
 	if err != nil {
+		return "", err
+	}
+	if files, err = r.withoutPicked(ctx, files, base, c.Commit, cmp.Or(c.mainline, head)); err != nil || len(files) == 0 {
 		return "", err
 	}
 	if files, err = r.unmergedFiles(ctx, files, base, c.Commit, head); err != nil || len(files) == 0 {

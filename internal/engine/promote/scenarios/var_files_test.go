@@ -16,7 +16,6 @@ const varFiles = `set prod spec.policy {promote: proven}; both unit app; share a
 
 func varFileSteps() map[string]enginetest.Step {
 	steps := adviceSteps()
-	steps["paste"] = pasteHotfix
 	steps["runs"] = func(w *enginetest.World, want string) {
 		w.Do("live prod/app " + strings.Replace(want, " ", " linked=v1 shared=v1 zone=", 1))
 	}
@@ -41,7 +40,7 @@ func TestReturnBesideASetting(t *testing.T) {
 			Allows:  "runs v1 a; release app fixed; deploy dev; " + release + "; omits RETURNS; runs fixed b",
 		}, {
 			Name:    "nor is a deployed one",
-			Given:   "release app bad; " + withdraw + "; " + lift + "; zone prod/app b; deploy dev; ! " + release + " --settings; paste",
+			Given:   "release app bad; " + withdraw + "; " + lift + "; zone prod/app b; deploy dev; " + release + " --settings",
 			Refuses: release,
 			Says:    "app is left out…errors",
 			Allows:  "runs v1 b; " + release + " --service app; prints RETURNS; runs bad b",
@@ -72,25 +71,18 @@ func TestRestoredSetting(t *testing.T) {
 		Steps: varFileSteps(),
 		Given: varFiles,
 		Rows: []enginetest.Row{{
-			Name:    "after a hotfix",
-			Given:   ahead + "; zone prod/app b; push; ! " + settings + "; paste; " + restore,
-			Refuses: settings,
-			Says:    "the edit of modules/app/prod.tfvars waits",
-			Allows:  "paste; runs v1 a; " + settings + "; ran none; promote -e prod --converge --yes; omits DROPS; runs v2 a",
+			Name:     "after a pick",
+			Given:    ahead + "; zone prod/app b; push; " + settings + "; " + restore,
+			Succeeds: settings,
+			Then:     "omits DROPS; runs v1 a; " + settings + "; ran none; promote -e prod --converge --yes; omits DROPS; runs v2 a",
 		}, {
-			Name:    "after a setting",
-			Given:   "zone prod/app b; push; " + settings + "; " + ahead + "; " + restore,
-			Refuses: settings,
-			Says:    "the edit of modules/app/prod.tfvars waits",
-			Allows:  "paste; runs v1 a",
+			Name:     "after a hotfix",
+			Given:    ahead + "; " + hotfix + "; zone prod/app b; push; " + restore,
+			Succeeds: settings,
+			Then:     "runs v1 a; promote -e prod --converge --yes; omits DROPS; runs v2 a",
 		}, {
-			Name:     "an older commit on purpose",
+			Name:     "after a setting",
 			Given:    "zone prod/app b; push; " + settings + "; " + ahead + "; " + restore,
-			Succeeds: settings + " --allow-older-source",
-			Then:     "runs v1 a",
-		}, {
-			Name:     "an unrelated commit has the former value",
-			Given:    "write README notes; push; " + ahead + "; zone prod/app b; push; ! " + settings + "; paste; " + restore,
 			Succeeds: settings,
 			Then:     "runs v1 a",
 		}, {
@@ -108,7 +100,7 @@ func TestRestoredSetting(t *testing.T) {
 			Given:   "zone prod/app c; " + ahead + "; zone prod/app b; push",
 			Refuses: settings,
 			Says:    "may depend on…modules/app/release…on a branch from commit…as a hotfix",
-			Allows: "omits git switch; page operation=status environment=prod; prints as a hotfix; " + hotfix + "; runs v1 b; " +
+			Allows: "page operation=status environment=prod; prints as a hotfix; " + hotfix + "; runs v1 b; " +
 				"promote -e prod --converge --yes; omits DROPS; runs v2 b",
 		}},
 	}.Run(t)
@@ -130,8 +122,8 @@ func TestReleaseKeepsItsSettingAfterALaterMerge(t *testing.T) {
 			Succeeds: release,
 			Then:     "runs v2 b; " + release + "; ran none",
 		}, {
-			Name:     "a hotfix has deployed the setting",
-			Given:    setting + "; ! " + release + " --settings; paste; " + later,
+			Name:     "a pick has deployed the setting",
+			Given:    setting + "; " + release + " --settings; " + later,
 			Succeeds: release,
 			Then:     "omits DROPS; runs v2 b",
 		}, {

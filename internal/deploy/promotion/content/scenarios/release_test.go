@@ -85,11 +85,13 @@ func TestUnitThatCannotBeReleased(t *testing.T) {
 			Says:    "the documents of dev cannot be read to find its counterpart",
 			Allows:  "set dev/orders spec.template service; push; deliver --unit mail; live prod/mail v1",
 		}, {
-			Name:    "the proven commit lacks one of its inputs",
-			Given:   "release web v2; write limits/burst high; set prod/web spec.source.extraInputs [limits/prod, limits/burst]; push",
+			Name: "the proven commit lacks an input that both environments name",
+			Given: `release web v2; write limits/burst high; set prod/web spec.source.extraInputs [limits/prod, limits/burst]
+				set dev/web spec.source.extraInputs [limits/burst]; push`,
 			Refuses: "promote -e prod --unit web",
 			Says:    "web cannot be promoted: dev runs commit…, which does not have all of its inputs",
-			Allows:  "deploy dev; deliver --unit web; live prod/web v2 image=i1 input=z1 size=small",
+			Allows: `unset dev/web spec.source.extraInputs; push; deliver --unit web; live prod/web v1 image=i1 input=z1 size=small
+				deploy dev; deliver --unit web; live prod/web v2 image=i1 input=z1 size=small`,
 		}},
 	}.Run(t)
 }

@@ -23,23 +23,18 @@ func TestSettingKeepsTheSharedContent(t *testing.T) {
 				live prod/orders/app fixed disk=t1 input=z2 size=9; live prod/orders/worker v1 disk=t1 input=z2 size=9
 				live prod/billing/app v1 disk=t1 input=z2 size=2`,
 		}, {
-			Name: "its own file needs a commit with the running shared files",
+			Name: "an extra input is its own file",
 			Given: `write limits/prod high; push; release web v2; var dev/web image i2; deploy dev; deliver --unit web --settings
 				live prod/web v1 image=i1 input=z1 size=small; limit high; write limits/prod higher; push`,
-			Refuses: "promote -e prod --unit web --settings --plan",
-			Says:    "the edit of limits/prod waits…unreleased changes to modules/web/release…--hotfix",
-			Then:    "omits in one step",
-			Allows: `branch-from limit web; write limits/prod higher; finish Raise the limit; deliver --unit web --hotfix limit
-				live prod/web v1 image=i1 input=z1 size=small; limit higher`,
+			Succeeds: "deliver --unit web --settings",
+			Then:     "live prod/web v1 image=i1 input=z1 size=small; limit higher",
 		}, {
 			Name: "a new input does not cost a hotfix that lacks it",
-			Given: `write limits/prod high; push; release web v2; deploy dev; deliver --unit web --settings; write limits/prod higher; push
-				branch-from limit web; write limits/prod higher; finish Raise the limit; deliver --unit web --hotfix limit
+			Given: `write limits/prod high; push; release web v2; deploy dev; deliver --unit web --settings
 				branch-from fix web; release web fixed; finish Fix the login; deliver-approved --unit web --hotfix fix
-				release web v1; write limits/burst higher; set prod/web spec.source.extraInputs [limits/prod, limits/burst]; push`,
-			Refuses: "promote -e prod --unit web --settings --plan",
-			Says:    "none has both the new limits/burst and the version of modules/web/release",
-			Allows:  "merge-advised main fix; deliver --unit web --settings; live prod/web fixed image=i1 input=z1 size=small; limit higher",
+				write limits/burst higher; set prod/web spec.source.extraInputs [limits/prod, limits/burst]; push`,
+			Succeeds: "deliver --unit web --settings",
+			Then:     "live prod/web fixed image=i1 input=z1 size=small; limit high",
 		}, {
 			Name: "a directory that the source has not deployed",
 			Given: `files-of site; set dev/web spec.source.path modules/site; set prod/web spec.source.path modules/site

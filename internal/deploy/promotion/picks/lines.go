@@ -1,0 +1,106 @@
+package picks
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file compares the lines of setting files. It knows no format, only what those of var, values and SOPS files have in common.
+
+var (
+	// alignment matches the spaces that terraform fmt adds when a neighbouring name gets longer.
+	alignment = regexp.MustCompile(`^(\s*[\w"-]+)\s+=\s*`)
+	// noSetting matches an empty line, a comment, and the fields that SOPS rewrites with every edit.
+	noSetting   = regexp.MustCompile(`^\s*(#|//|$)|^\s*"?(sops_)?(mac"?\s*[:=]\s*"?ENC\[|lastmodified\b)`)
+	settingName = regexp.MustCompile(`^[\s-]*"?(?:[\w-]+\.)*([\w-]+)"?\s*[:={]`)
+	word        = regexp.MustCompile(`[\w-]+`)
+)
+
+// blockSeparator precedes each line in an identity.
+const blockSeparator = "\x00"
+
+func splitLines(text string) (lines []string) {
+	for line := range strings.Lines(text) {
+		lines = append(lines, strings.TrimSuffix(line, "\n"))
+	}
+	return lines
+}
+
+// identities returns a key for each line that includes the lines which enclose it by indentation. So equal lines in different blocks differ.
+func identities(lines []string) (keys []string) {
+	type block struct {
+		indent int
+		key    string
+	}
+	open := []block{{indent: -1}}
+	for _, line := range lines {
+		if noSetting.MatchString(line) {
+			keys = append(keys, line)
+			continue
+		}
+		content := strings.TrimLeft(line, " \t")
+		indent := 2 * (len(line) - len(content))
+		if strings.ContainsAny(content[:1], "}])-") { // a closing bracket or a list item belongs to a line with the same indentation
+			indent++
+		}
+		open = slices.DeleteFunc(open, func(b block) bool { return b.indent >= indent })
+		key := open[len(open)-1].key + blockSeparator + alignment.ReplaceAllString(line, "$1 = ")
+		open, keys = append(open, block{indent, key}), append(keys, key)
+	}
+	return keys
+}
+
+// difference returns how much more often each item is in after than in before. It omits those that are equally frequent.
+func difference(before, after []string) map[string]int {
+	counts := map[string]int{}
+	for _, item := range before {
+		counts[item]--
+	}
+	for _, item := range after {
+		counts[item]++
+	}
+	maps.DeleteFunc(counts, func(_ string, n int) bool { return n == 0 })
+	return counts
+}
+
+// removed returns the items that after has less often than before, in no particular order.
+func removed(before, after []string) (items []string) {
+	for item, n := range difference(before, after) {
+		if n < 0 {
+			items = append(items, item)
+		}
+	}
+	return items
+}
+
+// onlyAdds reports whether a text still has every setting of an earlier one.
+func onlyAdds(before, after string) bool {
+	settings := func(text string) []string {
+		return identities(slices.DeleteFunc(splitLines(text), noSetting.MatchString))
+	}
+	return len(removed(settings(before), settings(after))) == 0
+}
+
+// removedNames returns the names of the settings that a text no longer has.
+func removedNames(before, after string) []string {
+	names := func(text string) (names []string) {
+		for line := range strings.Lines(text) {
+			if match := settingName.FindStringSubmatch(line); match != nil {
+				names = append(names, match[1])
+			}
+		}
+		return names
+	}
+	return removed(names(before), names(after))
+}
+
+// changedWords returns the words of the lines in which two texts differ, sorted.
+func changedWords(before, after string) (words []string) {
+	for line := range difference(splitLines(before), splitLines(after)) {
+		words = append(words, word.FindAllString(line, -1)...)
+	}
+	slices.Sort(words)
+	return slices.Compact(words)
+}

@@ -1,0 +1,68 @@
+package picks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// file returns the text whose lines are separated by "|".
+func file(lines string) string { return strings.ReplaceAll(lines, "|", "\n") + "\n" }
+
+func TestPatch(t *testing.T) {
+	t.Parallel()
+	const conflict = "conflict"
+	for _, c := range []struct{ name, current, before, after, want string }{
+		{"next to an omitted line", "a = 1", "a = 1|q = 1", "a = 2|q = 1", "a = 2"},
+		{"after an omitted line", "a = 1", "a = 1|q = 1", "a = 1|q = 1|b = 1", "a = 1|b = 1"},
+		{"before an omitted line", "a = 1", "q = 1|a = 1", "b = 1|q = 1|a = 1", "b = 1|a = 1"},
+		{"around an omitted line", "a = 1|b = 1", "a = 1|q = 1|b = 1", "a = 2|q = 1", "a = 2"},
+		{"a realigned line", "a = 1", "a     = 1|queue = 1", "a     = 2|queue = 1", "a     = 2"},
+		{"a change that a hotfix has made", "a = 2|b = 1", "a = 1|q = 1", "a = 2|q = 1|b = 1", "a = 2|b = 1"},
+		{"the removal of an omitted line", "a = 1|b = 1", "a = 1|q = 1|b = 1|r = 1", "a = 1|b = 1|r = 1", "a = 1|b = 1"},
+		{"an equal line in another block", "q:|  size: 1", "a:|  size: 1|q:|  size: 1", "a:|  size: 1|q:|  size: 2", "q:|  size: 2"},
+		{"after an omitted block", "a = {|  x = 1|}", "a = {|  x = 1|}|q = {|  x = 1|}", "a = {|  x = 1|}|q = {|  x = 1|}|b = 1", "a = {|  x = 1|}|b = 1"},
+		{"a changed omitted line", "a = 1", "a = 1|q = 1", "a = 1|q = 2", conflict},
+		{"a line of an omitted block", "a:|  size: 1", "a:|  size: 1|q:|  size: 1", "a:|  size: 1|q:|  size: 2", conflict},
+		{"a new line in an omitted block", "a:|  x: 1", "a:|  x: 1|q:|  x: 1", "a:|  x: 1|q:|  x: 1|  y: 1", conflict},
+		{"a new item of an omitted list", "a:|- x", "a:|- x|q:|- x", "a:|- x|q:|- x|- y", conflict},
+		{"another value", "a = 9", "a = 1", "a = 2", conflict},
+		{"the removal of another value", "a = 9|b = 1", "a = 1|b = 1", "b = 1", conflict},
+	} {
+		got, applies := patch(file(c.current), file(c.before), file(c.after))
+		if !applies {
+			got = file(conflict)
+		}
+		if got != file(c.want) {
+			t.Errorf("%s: want %q, got %q", c.name, file(c.want), got)
+		}
+	}
+}
+
+func TestKindOfEdit(t *testing.T) {
+	t.Parallel()
+	const sops = `|sops:|  lastmodified: "TIME"|  mac: ENC[AES256_GCM,data:TIME]`
+	early, late := strings.ReplaceAll(sops, "TIME", "1"), strings.ReplaceAll(sops, "TIME", "2")
+	for _, c := range []struct {
+		name, before, after string
+		onlyAdds            bool
+		removes             string
+	}{
+		{"a new variable", "a = 1|# old", "a     = 1||# new|queue = 1", true, ""},
+		{"a new secret", "a: ENC[1]" + early, "a: ENC[1]|b: ENC[2]" + late, true, ""},
+		{"a rotated secret", "a: ENC[1]" + early, "a: ENC[2]" + late, false, ""},
+		{"a new value", "a = 1", "a = 2", false, ""},
+		{"a renamed variable", "a = 1|b = 1", "c = 1|b = 1", false, "a"},
+		{"a renamed field of JSON", `{|  "a": 1|}`, `{|  "c": 1|}`, false, "a"},
+		{"a variable in a comment", "a = 1", "# a = 1", false, "a"},
+		{"a field in another block", "a:|  x: 1", "a:|b:|  x: 1", false, ""},
+	} {
+		before, after := file(c.before), file(c.after)
+		if got := onlyAdds(before, after); got != c.onlyAdds {
+			t.Errorf("%s: want onlyAdds %v, got %v", c.name, c.onlyAdds, got)
+		}
+		if got := removedNames(before, after); !slices.Equal(got, strings.Fields(c.removes)) {
+			t.Errorf("%s: want the removed names %q, got %q", c.name, c.removes, got)
+		}
+	}
+}
