@@ -68,7 +68,8 @@ func (a neighbors) documentsCommit(ctx context.Context) string {
 	if !hasOwnCommit {
 		return head
 	}
-	if merged, err := a.session.executor.store.History.IsAncestor(ctx, u.SourceRevision(), head); err == nil && merged {
+	code, _ := a.session.executor.store.History.BeforePicks(ctx, u.SourceRevision()) // after an error, it is the commit that was reached
+	if merged, err := a.session.executor.store.History.IsAncestor(ctx, code, head); err == nil && merged {
 		return head
 	}
 	return u.SourceRevision()
