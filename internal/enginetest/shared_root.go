@@ -14,9 +14,10 @@ import (
 )
 
 // A shared root has three more inputs, and the simulator has a resource for each: the release of the module modules/shared, that of
-// modules/linked through a link, and the variable zone in the var file of its environment.
+// modules/linked through a link, and the variable zone in the var file of its environment. If that file sets backlog, it is a fourth.
 
 const sharedRoot = `variable "zone" { default = null }
+variable "backlog" { default = null }
 module "shared" { source = "../shared" }
 `
 
@@ -39,7 +40,7 @@ func (w *World) setZone(args string) {
 	w.Write(path.Join("modules", path.Base(unit), path.Dir(unit)+".tfvars"), fmt.Sprintf("zone = %q\n", zone))
 }
 
-var zoneSetting = regexp.MustCompile(`zone = "(.*)"`)
+var setting = regexp.MustCompile(`(zone|backlog) = "(.*)"`)
 
 // sharedResources returns the further resources of a Unit with a shared root, and nil for any other.
 func sharedResources(u driver.Unit) (resources, error) {
@@ -63,8 +64,8 @@ func sharedResources(u driver.Unit) (resources, error) {
 		if err != nil {
 			return nil, err
 		}
-		if match := zoneSetting.FindStringSubmatch(text); match != nil {
-			want["zone"] = match[1]
+		for _, match := range setting.FindAllStringSubmatch(text, -1) {
+			want[match[1]] = match[2]
 		}
 	}
 	return want, nil
