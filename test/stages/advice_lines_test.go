@@ -14,7 +14,7 @@ import (
 // A line is a command on a page, with the version that orders runs once it was pasted.
 type line struct {
 	operation string
-	orders    ledger.Version
+	orders    ledger.Number
 }
 
 // advisingPages have the kinds of lines. Each starts where orders and billing run v2 in eu, and v3 in the source. Its last job writes the page.
@@ -96,7 +96,7 @@ func (c *company) pasteAll(page string, want []line) {
 
 // follow starts a run, and the release of its plan. The ledger allows changes only to orders, and a promotion only with the ID of a plan.
 // restored is the version that a rollback may restore.
-func (c *company) follow(form map[string]string, restored ledger.Version) {
+func (c *company) follow(form map[string]string, restored ledger.Number) {
 	c.approveAll(c.start(form, func(environment string, _ bool) ledger.Request {
 		switch operation := form["operation"]; {
 		case operation == "promote" && form["id"] != "":

@@ -109,7 +109,7 @@ func (c *company) liftAsAdvised(target string) (afterwards map[string]string) {
 	return formOf(advice.Afterwards.Operation, append(advice.Afterwards.Fields, "environment="+advice.Afterwards.Environment)...)
 }
 
-func (c *company) assertRuns(target, service string, want ledger.Version) {
+func (c *company) assertRuns(target, service string, want ledger.Number) {
 	c.T.Helper()
 	for _, region := range membersOf(target) {
 		if live := c.Live(region + "/" + c.layout.units[service][0]); !strings.HasPrefix(live, versionName(want)+" ") {

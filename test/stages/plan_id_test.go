@@ -49,7 +49,7 @@ type planRow struct {
 	between func(c *company, target string)
 	// refusal is a text of the page if the release must be refused. billing is the version that it has in the end, if not 2.
 	refusal string
-	billing ledger.Version
+	billing ledger.Number
 	// withDatabase makes the planned commit change the database too.
 	withDatabase bool
 }

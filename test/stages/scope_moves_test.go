@@ -16,7 +16,8 @@ var moves = []struct {
 	{"release", 2, func(c *company) { c.releaseShop(noFault) }},
 	{"failed or cancelled release", 4, func(c *company) { c.releaseShop(c.anyFault()) }},
 	{"release of the database", 2, (*company).releaseDatabase},
-	{"setting", 5, (*company).changeSetting},
+	{"setting", 3, (*company).changeSetting},
+	{"settings while the source is ahead", 2, func(c *company) { c.workWhileAhead(2) }},
 	{"setting after a rollback", 1, (*company).changeSettingAfterRollback},
 	{"release that is only a setting", 1, (*company).withdrawSetting},
 	{"restored setting", 1, (*company).restoreSetting},
@@ -51,8 +52,15 @@ func (c *company) move() {
 // merge pushes one new version of some services or of the sharedModule, and runs the workflow. It also fixes the services that the source has
 // rolled back.
 func (c *company) merge(services ...string) {
+	code := c.writeCode(services...)
+	c.Do("push; mark " + versionName(c.newest) + " HEAD")
+	c.runUnattended("push", c.ledger.Merge(code))
+}
+
+// writeCode writes the files of such a merge, and returns the services that it changes.
+func (c *company) writeCode(services ...string) map[string]ledger.Number {
 	c.newest++
-	versions := map[string]ledger.Version{}
+	versions := map[string]ledger.Number{}
 	for _, service := range c.ledger.Services() {
 		if c.ledger.IsHeld(source, service) || slices.Contains(services, service) {
 			versions[service] = c.newest
@@ -67,8 +75,7 @@ func (c *company) merge(services ...string) {
 		}
 	}
 	c.T.Logf("  merge %v: %v", services, versions)
-	c.Do("push; mark " + versionName(c.newest) + " HEAD")
-	c.runUnattended("push", c.ledger.Merge(versions))
+	return versions
 }
 
 // sometimesWithDatabase returns some services, to which it may add the database.
@@ -169,8 +176,12 @@ func (c *company) rollBackDatabase() {
 // rollBackToCommit starts that run twice. It chooses a version that no region has rolled back.
 func (c *company) rollBackToCommit() {
 	shop := c.troubledShop()
-	v := anyOf(c, c.ledger.Standing("eu", shop)...)
-	if !slices.Contains(c.ledger.Standing("us", shop), v) || c.isUntried(regionStage, shop) {
+	commits := c.ledger.Commits("eu", shop)
+	if len(commits) == 0 {
+		return
+	}
+	v := anyOf(c, commits...)
+	if !slices.Contains(c.ledger.Commits("us", shop), v) || c.isUntried(regionStage, shop) {
 		return
 	}
 	form := formOf("rollback", "environment="+regionStage, "service="+shop, "reason=errors", "revision="+c.Revision(versionName(v)))

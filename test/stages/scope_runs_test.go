@@ -1,9 +1,9 @@
 package stages
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -180,7 +180,7 @@ func partlyChanged(live string, s enginetest.Start) string {
 	resources := strings.Fields(live)
 	isPlanned := func(resource string) bool {
 		name, value, _ := strings.Cut(resource, "=")
-		return (name == sharedModule || name == "zone") && value != s.Resources[name]
+		return (name == sharedModule || name == "zone" || name == "backlog") && value != s.Resources[name]
 	}
 	if i := slices.IndexFunc(resources, isPlanned); i >= 0 && resources[0] == s.Release {
 		resources[i] += "-partly"
@@ -242,7 +242,8 @@ func (c *company) judge(r ledger.Request, job ledger.Job) {
 		if !isOwn {
 			c.T.Fatalf("a job for %s has started %s", job.Environment, s.Unit)
 		}
-		version := versionOf(s.Release, s.Resources[sharedModule], s.Resources["zone"])
+		version := ledger.Version{Code: newestOf(s.Release, s.Resources[sharedModule]),
+			Settings: ledger.Settings{ledger.Zone: newestOf(s.Resources["zone"]), ledger.Backlog: newestOf(s.Resources["backlog"])}}
 		job.Starts = append(job.Starts, ledger.Start{Unit: unit, Version: version, Succeeded: s.Succeeded})
 	}
 	if err := c.ledger.Judge(r, job); err != nil {
@@ -252,19 +253,35 @@ func (c *company) judge(r ledger.Request, job ledger.Job) {
 
 var versionText = regexp.MustCompile(`v\d+`)
 
-// versionOf returns the newest version that the inputs of a Unit name, or Deleted if it has none.
-func versionOf(inputs ...string) (v ledger.Version) {
+// newestOf returns the highest number that some inputs of a Unit name, or 0.
+func newestOf(inputs ...string) (v ledger.Number) {
 	for _, name := range versionText.FindAllString(strings.Join(inputs, " "), -1) {
-		v = max(v, ledger.Version(number(name)))
+		v = max(v, ledger.Number(number(name)))
 	}
 	return v
 }
 
 var revisionOfFiles = regexp.MustCompile(`(?m)^\s+revision: ['"]?([0-9a-f]{40})`)
 
-// published reads the version of each service from the files of a desired branch. The record of promoted Units has that of a Unit which
-// still waits for its document.
+// published reads the version of each service from the commit that a desired branch names.
 func (c *company) published(environment string) map[string]ledger.Version {
+	versions := map[string]ledger.Version{}
+	for service, revision := range c.desiredRevisions(environment) {
+		commit, err := c.Remote.Read(revision)
+		c.Check(err)
+		v := ledger.Version{Code: newestOf(commit.Files["modules/"+service+"/release"])}
+		if slices.Contains(shops, service) {
+			v.Code = max(v.Code, newestOf(commit.Files["modules/"+sharedModule+"/release"]))
+			v.Settings = parseSettings(commit.Files[varFile(environment, service)])
+		}
+		versions[service] = v
+	}
+	return versions
+}
+
+// desiredRevisions returns the commit of each service on a desired branch. The record of promoted Units has that of a Unit which still
+// waits for its document.
+func (c *company) desiredRevisions(environment string) map[string]string {
 	files := c.At("desired/" + environment).Files
 	var record struct {
 		Promotions []struct {
@@ -274,25 +291,16 @@ func (c *company) published(environment string) map[string]ledger.Version {
 	if text := files[".gitopsctr/promoted-units.json"]; text != "" {
 		c.Check(json.Unmarshal([]byte(text), &record))
 	}
-	versions := map[string]ledger.Version{}
-	for _, service := range slices.Sorted(maps.Keys(c.layout.units)) {
-		unit := c.layout.units[service][0]
-		revision := last(revisionOfFiles.FindStringSubmatch(files["units/"+unit+".yaml"]))
+	revisions := map[string]string{}
+	for service, units := range c.layout.units {
+		revision := last(revisionOfFiles.FindStringSubmatch(files["units/"+units[0]+".yaml"]))
 		if revision == "" {
 			continue
 		}
 		for _, promotion := range record.Promotions {
-			if promoted := promotion.Units[unit].Revision; promoted != "" {
-				revision = promoted
-			}
+			revision = cmp.Or(promotion.Units[units[0]].Revision, revision)
 		}
-		commit, err := c.Remote.Read(revision)
-		c.Check(err)
-		inputs := []string{commit.Files["modules/"+service+"/release"]}
-		if slices.Contains(shops, service) {
-			inputs = append(inputs, commit.Files["modules/"+sharedModule+"/release"], commit.Files["modules/"+service+"/"+environment+".tfvars"])
-		}
-		versions[service] = versionOf(inputs...)
+		revisions[service] = revision
 	}
-	return versions
+	return revisions
 }

@@ -69,44 +69,32 @@ func (c *company) afterRelease(next func(shop string)) {
 	c.liftAll()
 	c.merge(shop)
 	c.approveAll(c.promote("eu", shop), noFault)
-	if c.ledger.Version("eu", shop) == c.newest && !c.ledger.IsSuspended("eu", shop) {
+	if c.ledger.Version("eu", shop).Code == c.newest && !c.ledger.IsSuspended("eu", shop) {
 		next(shop)
 	}
 }
 
-func (c *company) nextVersion() ledger.Version {
-	c.newest++
-	return c.newest
-}
-
-func (c *company) mergeSetting(region, shop string, v ledger.Version) {
-	c.settings++
-	c.T.Logf("  merge setting %d of %s in %s", v, shop, region)
-	c.Do("zone " + region + "/" + shop + " " + versionName(v) + "; push")
-	c.ledger.EditSetting(region, shop, v)
-	c.runUnattended("push", ledger.Request{})
-}
-
-// mergeAndRevert merges a setting of eu, and then its revert.
-func (c *company) mergeAndRevert(shop string, v ledger.Version) {
-	file := "modules/" + shop + "/eu.tfvars"
-	before := c.Read(file)
+// mergeAndRevert merges a zone of eu, and then its revert.
+func (c *company) mergeAndRevert(shop string, v ledger.Number) {
+	before := c.ledger.OnMain("eu", shop)[ledger.Zone]
 	c.mergeSetting("eu", shop, v)
-	c.Write(file, before)
-	c.Do("push")
-	c.ledger.RevertSetting("eu", shop, v)
-	c.runUnattended("push", ledger.Request{})
+	c.mergeSetting("eu", shop, before)
 }
 
-// hotfixSetting deploys a setting to eu from a branch of main, and returns its version.
-func (c *company) hotfixSetting(shop string) ledger.Version {
-	v := c.nextVersion()
-	branch := "fix-" + versionName(v)
-	c.Do("checkout " + branch + " HEAD; zone eu/" + shop + " " + versionName(v) + "; commit Fix; push; checkout main")
-	form := formOf("promote", "environment=eu", "service="+shop, "revision="+branch)
+// hotfixSetting deploys a zone to eu from a branch of the commit that runs there, and returns its value.
+func (c *company) hotfixSetting(shop string) ledger.Number {
+	v, settings := c.nextVersion(), c.ledger.Version("eu", shop).Settings
+	settings[ledger.Zone] = v
+	c.Remote.SetBranch(hotfixBranch(v), c.desiredRevisions("eu")[shop])
+	c.Do("checkout " + hotfixBranch(v))
+	c.Write(varFile("eu", shop), formatSettings(settings))
+	c.Do("commit Fix; push; checkout main")
+	form := formOf("promote", "environment=eu", "service="+shop, "revision="+hotfixBranch(v))
 	c.approveAll(c.start(form, func(string, bool) ledger.Request { return c.ledger.Hotfix("eu", shop, v) }), noFault)
 	return v
 }
+
+func hotfixBranch(v ledger.Number) string { return "fix-" + versionName(v) }
 
 func (c *company) promoteSettings(target, shop string) []*deployJob {
 	form := formOf("promote", "environment="+target, "service="+shop, "from="+source+"@last")

@@ -52,6 +52,8 @@ type serviceLayout struct {
 	varFiles string
 	// includesDatabase is set if a request for a shop covers the database.
 	includesDatabase bool
+	// settings are the first contents of the var files, if the shops have any.
+	settings map[string]ledger.Settings
 }
 
 var (
@@ -76,6 +78,7 @@ const sharedModule = "shared"
 // withSharedRoots returns the layout in which the shops call one module, and have a var file for each environment.
 func (l serviceLayout) withSharedRoots() serviceLayout {
 	l.documents += "; share orders; share billing; zone ENV/orders v1; zone ENV/billing v1; " + l.varFiles
+	l.settings = map[string]ledger.Settings{"orders": {ledger.Zone: 1}, "billing": {ledger.Zone: 1}}
 	return l
 }
 
@@ -86,7 +89,7 @@ type company struct {
 	ledger *ledger.Ledger
 	random *rand.Rand
 	// newest is the last version that was merged. Its commit has a mark of the same name, such as "v3".
-	newest ledger.Version
+	newest ledger.Number
 	// settings counts the merged edits of var files.
 	settings int
 	// removed are the regions that no longer have the document of legacy.
@@ -120,8 +123,8 @@ func newCompany(t *testing.T, layout serviceLayout) *company {
 func (c *company) fork(t *testing.T, seed uint64) *company {
 	t.Helper()
 	project := ledger.Project{Source: source, Targets: regions, Units: c.layout.units, IncludesProducer: c.layout.includesDatabase,
-		Producer: map[string]string{"orders": "db", "billing": "db"}}
-	releases := map[string][]ledger.Version{"db": {1}, "orders": {1, 2}, "billing": {1, 2}, "legacy": {1}}
+		Producer: map[string]string{"orders": "db", "billing": "db"}, InitialSettings: c.layout.settings}
+	releases := map[string][]ledger.Number{"db": {1}, "orders": {1, 2}, "billing": {1, 2}, "legacy": {1}}
 	return &company{World: c.Fork(t), layout: c.layout, ledger: ledger.New(project, releases), random: rand.New(rand.NewPCG(seed, 0)), newest: 2}
 }
 
@@ -140,7 +143,7 @@ func (c *company) troubledShop() string {
 	return anyOf(c, shops...)
 }
 
-func versionName(v ledger.Version) string { return fmt.Sprint("v", v) }
+func versionName(v ledger.Number) string { return fmt.Sprint("v", v) }
 
 // membersOf returns the environments of a choice of the form.
 func membersOf(target string) []string {

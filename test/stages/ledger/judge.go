@@ -34,6 +34,7 @@ var (
 	ErrUnasked   = errors.New("nobody has asked for it")
 	ErrSuspended = errors.New("its promotion is suspended, and the request does not cover it")
 	ErrRefused   = errors.New("no hold, and no change of its own content, explains that")
+	ErrGreen     = errors.New("it lacks a setting that was asked for")
 )
 
 // Judge enters a job of a request, and returns its first violation. The ledger is of no further use after one.
@@ -42,12 +43,12 @@ func (l *Ledger) Judge(r Request, job Job) error {
 	covered := l.accept(r, obstacles, job)
 	for _, service := range l.Services() {
 		if got, want := job.Published[service], l.Version(job.Environment, service); got != want {
-			return fmt.Errorf("%s has published version %d of %s in place of %d: %w", job.Environment, got, service, want, ErrUnasked)
+			return fmt.Errorf("%s has published %s of %s in place of %s: %w", job.Environment, got, service, want, ErrUnasked)
 		}
 	}
 	for _, s := range job.Starts {
 		if err := l.enter(job.Environment, s, covered); err != nil {
-			return fmt.Errorf("%s has started version %d of %s: %w", job.Environment, s.Version, s.Unit, err)
+			return fmt.Errorf("%s has started %s of %s: %w", job.Environment, s.Version, s.Unit, err)
 		}
 	}
 	if len(r.versions) == 0 {
@@ -55,6 +56,8 @@ func (l *Ledger) Judge(r Request, job Job) error {
 	}
 	pending := l.Pending(job.Environment, r)
 	switch {
+	case r.mustFail && job.Succeeded:
+		return fmt.Errorf("the job in %s has succeeded beside the obstacles %v: %w", job.Environment, obstacles, ErrGreen)
 	case len(pending) == 0 && job.Succeeded:
 		l.Tally.Done++
 	case job.Disturbed:

@@ -1,13 +1,14 @@
 // Package ledger records what people have asked of each environment, and judges the jobs of a test by that. It imports nothing of the
 // product, and never learns what the product would do: only what a job has done.
 //
-// The ledger has one version for each service of each environment. The rules are few:
+// The ledger has one version for each service of each environment: its code, and the settings in its own file. The rules are few:
 //
 //   - Only a request that covers a service changes its version.
 //   - A promotion that fails or is cancelled is suspended. Only a request that covers its service may deploy it.
 //   - Every start of a driver has the version of the ledger.
 //   - A request is carried out in full, unless an obstacle that the ledger knows explains why not. An obstacle excuses only its own
 //     service and those that wait with it, unless the job refuses the request as a whole.
+//   - A request for settings changes no code, and fails if a setting cannot do without unreleased code. A release keeps the settings.
 //   - A plan that was read is not released once one of its services has got another version.
 //
 // A test makes a [Request] when a person starts a run, and passes each job of that run to [Ledger.Judge]. A job that runs again, and a
@@ -29,19 +30,16 @@ type Project struct {
 	// Producer has the service that a service reads, if any. With IncludesProducer, a request for a service covers that one too.
 	Producer         map[string]string
 	IncludesProducer bool
+	// InitialSettings are those of a service in every environment, before any edit.
+	InitialSettings map[string]Settings
 }
-
-// A Version numbers the releases of all services in the order of their merges. A service has that of the last edit of its files, its
-// modules or its own settings.
-type Version int
-
-// Deleted is the version of a service that does not exist.
-const Deleted Version = 0
 
 // A Ledger has the intent of all environments.
 type Ledger struct {
 	Project
 	entries map[place]*entry
+	// merged has the code of each service at the head of main.
+	merged map[string]Number
 	// withdrawals are the versions that rollbacks have taken away, oldest first.
 	withdrawals []withdrawal
 	// Tally counts the judged jobs.
@@ -71,17 +69,23 @@ type entry struct {
 	deployed map[string]Version
 	failed   map[string]bool
 	held     bool
-	// settings are the merged edits of its own settings, oldest first.
-	settings []setting
+	// initial are its first settings, and edits the merged changes of them, oldest first.
+	initial Settings
+	edits   []edit
+	// hotfixes are the zones that people have asked for on a branch.
+	hotfixes []Number
 }
 
-// New returns a ledger in which every service has run some versions everywhere.
-func New(p Project, releases map[string][]Version) *Ledger {
-	l := &Ledger{Project: p, entries: map[place]*entry{}}
+// New returns a ledger in which every service has run some releases everywhere.
+func New(p Project, releases map[string][]Number) *Ledger {
+	l := &Ledger{Project: p, entries: map[place]*entry{}, merged: map[string]Number{}}
 	for _, environment := range append([]string{p.Source}, p.Targets...) {
 		for service, units := range p.Units {
-			versions := releases[service]
-			e := &entry{version: versions[len(versions)-1], standing: slices.Clone(versions), deployed: map[string]Version{}, failed: map[string]bool{}}
+			e := &entry{initial: p.InitialSettings[service], deployed: map[string]Version{}, failed: map[string]bool{}}
+			for _, code := range releases[service] {
+				e.version, l.merged[service] = e.atMerge(code), code
+				e.standing = append(e.standing, e.version)
+			}
 			for _, unit := range units {
 				e.deployed[unit] = e.version
 			}
@@ -101,11 +105,6 @@ func (l *Ledger) at(environment, service string) *entry {
 // Version returns the version that people want.
 func (l *Ledger) Version(environment, service string) Version {
 	return l.at(environment, service).version
-}
-
-// Standing returns the versions that have run and were not rolled back, oldest first.
-func (l *Ledger) Standing(environment, service string) []Version {
-	return slices.Clone(l.at(environment, service).standing)
 }
 
 // IsUntried reports whether the promotion of a service has ended before any of its drivers started.

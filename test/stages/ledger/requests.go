@@ -12,6 +12,8 @@ type Request struct {
 	versions map[string]Version
 	// restores is set for a rollback.
 	restores bool
+	// mustFail is set if the request cannot be carried out, although it leaves no service pending.
+	mustFail bool
 	// takesWhatIsReady is set for a promotion that names no service. It must leave out those with an initial obstacle, and go on.
 	takesWhatIsReady bool
 	// obstacles returns those that stand in the way now. It may be nil.
@@ -59,9 +61,6 @@ func (r Request) allObstacles() []obstacle {
 	return slices.Concat(r.initial, r.obstacles())
 }
 
-// Merge asks the source for new versions.
-func (l *Ledger) Merge(versions map[string]Version) Request { return Request{versions: versions} }
-
 // Deletion asks to destroy a service.
 func (l *Ledger) Deletion(environment, service string) Request {
 	r := Request{versions: map[string]Version{service: Deleted}}
@@ -84,12 +83,28 @@ func (l *Ledger) Converge(environment string, services ...string) Request {
 func (l *Ledger) Promotion(environment string, names, documented []string) Request {
 	r := Request{versions: map[string]Version{}}
 	for _, service := range l.withProducers(names) {
-		r.versions[service] = l.offered(environment, service)
+		r.versions[service] = l.offered(environment, service, l.Version(l.Source, service).Code)
 	}
 	if len(names) == 0 {
 		r = l.whatIsReady(environment, documented)
 	}
 	return l.planned(environment, r)
+}
+
+// Release asks for code of a service that the source has run before its present one. Its producer must not have changed since.
+func (l *Ledger) Release(environment, service string, code Number) Request {
+	r := Request{versions: map[string]Version{}}
+	for _, included := range l.withProducers([]string{service}) {
+		r.versions[included] = l.offered(environment, included, min(code, l.Version(l.Source, included).Code))
+	}
+	r = l.planned(environment, r)
+	switch e := l.at(environment, service); {
+	case code < e.version.Code:
+		return r.with(obstacle{service: service, reason: "has newer code", forbids: true})
+	case e.precedesHotfix(code):
+		return r.with(obstacle{service: service, reason: "may have a hotfix that is newer than the release"})
+	}
+	return r
 }
 
 // planned binds a promotion to the state that it is planned on.
@@ -116,7 +131,7 @@ func (l *Ledger) AsRead(environment string, promotion Request) Request {
 		producer := l.Producer[service]
 		version, coversProducer := promotion.versions[producer]
 		getsNewValues := coversProducer && version != promotion.basis[producer].version
-		if (isCovered || getsNewValues) && now[service] != promotion.basis[service] {
+		if (isCovered || getsNewValues) && now[service].state != promotion.basis[service].state {
 			return promotion.Excused(service + " has changed since the plan")
 		}
 	}
@@ -126,7 +141,7 @@ func (l *Ledger) AsRead(environment string, promotion Request) Request {
 func (l *Ledger) whatIsReady(environment string, services []string) Request {
 	r := Request{versions: map[string]Version{}, takesWhatIsReady: true}
 	for _, service := range services {
-		v := l.offered(environment, service)
+		v := l.offered(environment, service, l.Version(l.Source, service).Code)
 		returns := v != l.Version(environment, service) && l.wasWithdrawn(0, place{environment, service}, v)
 		switch {
 		case !returns && !l.IsHeld(l.Source, service):
@@ -145,8 +160,8 @@ func (l *Ledger) whatIsReady(environment string, services []string) Request {
 // release, it is meant only for those with the newest one.
 func (l *Ledger) Previous(environments []string, service string, repeated bool) map[string]Request {
 	requests := map[string]Request{}
-	var results []Version
-	withdrawn := map[string]Version{}
+	var results []Number
+	withdrawn := map[string]Number{}
 	for _, environment := range environments {
 		e := l.at(environment, service)
 		from := e.version
@@ -155,8 +170,8 @@ func (l *Ledger) Previous(environments []string, service string, repeated bool) 
 			from, to, found = e.withdrawn, e.version, true
 		}
 		if found {
-			requests[environment] = l.Rollback(environment, service, to)
-			results, withdrawn[environment] = append(results, to), from
+			requests[environment] = l.rollback(environment, service, to)
+			results, withdrawn[environment] = append(results, to.newest()), from.newest()
 		}
 	}
 	for environment, r := range requests {
@@ -177,8 +192,12 @@ func (l *Ledger) Previous(environments []string, service string, repeated bool) 
 	return requests
 }
 
-// Rollback asks for a version that has run before.
-func (l *Ledger) Rollback(environment, service string, to Version) Request {
+// Rollback asks for the version of a merge that has run before.
+func (l *Ledger) Rollback(environment, service string, to Number) Request {
+	return l.rollback(environment, service, l.at(environment, service).atMerge(to))
+}
+
+func (l *Ledger) rollback(environment, service string, to Version) Request {
 	return l.previewed(environment, Request{versions: map[string]Version{service: to}, restores: true})
 }
 
@@ -229,15 +248,19 @@ func (p plan) obstacleOf(service string) obstacle {
 		return obstacle{reason: "is on hold", forbids: true}
 	case p.wasWithdrawn(p.withdrawals, place{p.environment, service}, v):
 		return obstacle{reason: "was rolled back since the plan", forbids: true}
-	case overtaken && (v < now.version || now.version == Deleted):
+	case overtaken && (v.lacksPartOf(now.version) || now.version == Deleted):
 		return obstacle{reason: "has got a newer version", forbids: true}
-	case p.wasWithdrawn(p.withdrawals, place{p.Source, service}, now.sharedOf(v)):
-		return obstacle{reason: "was rolled back in the source since the plan", forbids: now.sharedOf(v) != now.sharedOf(now.version)}
+	case now.losesUnmergedHotfix(v):
+		return obstacle{reason: "would lose its hotfix", forbids: true}
+	case p.wasWithdrawn(p.withdrawals, place{p.Source, service}, p.at(p.Source, service).atMerge(v.Code)):
+		return obstacle{reason: "was rolled back in the source since the plan", forbids: v.Code != now.version.Code}
+	case now.revertsPartOf(v, then.edits):
+		return obstacle{reason: "has a setting that was reverted since the plan"}
 	case overtaken:
 		return obstacle{reason: "has got another version"}
 	case now.version != v && now.running() != then.running:
 		return obstacle{reason: "has since deployed an unfinished version"}
-	case v < now.withoutReverted(), now.version == Deleted:
+	case v.Code < now.version.Code, now.version == Deleted:
 		return obstacle{reason: "would go back"}
 	case p.awaitsProducer(p.environment, service, p.versions):
 		return obstacle{reason: "waits for its producer"}
@@ -269,9 +292,8 @@ func (l *Ledger) awaitsProducer(environment, service string, covered map[string]
 // withdrawn shared files a new version.
 func (l *Ledger) wasWithdrawn(from int, at place, v Version) bool {
 	e := l.entries[at]
-	shared := e.sharedOf(v)
 	return slices.ContainsFunc(l.withdrawals[from:], func(w withdrawal) bool {
-		tookFiles := e.sharedOf(w.version) == shared && e.sharedOf(w.restored) != shared && e.sharedOf(e.version) != shared
+		tookFiles := w.version.Code == v.Code && w.restored.Code != v.Code && e.version.Code != v.Code
 		return w.place == at && (w.version == v || tookFiles)
 	})
 }
@@ -287,6 +309,13 @@ func (l *Ledger) withProducers(services []string) []string {
 
 // A basis is the state of a service at the start of a run.
 type basis struct {
+	state
+	// edits counts those that main has of its settings.
+	edits int
+}
+
+// A state is the part of a basis that only jobs and holds change.
+type state struct {
 	version          Version
 	changes, running int
 	stopped          bool
@@ -297,7 +326,7 @@ func (l *Ledger) snapshot(environment string) map[string]basis {
 	services := map[string]basis{}
 	for service := range l.Units {
 		e := l.at(environment, service)
-		services[service] = basis{version: e.version, changes: e.changes, running: e.running(), stopped: l.isStopped(environment, service)}
+		services[service] = basis{state{version: e.version, changes: e.changes, running: e.running(), stopped: l.isStopped(environment, service)}, len(e.edits)}
 	}
 	return services
 }

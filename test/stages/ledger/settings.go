@@ -1,90 +1,189 @@
 package ledger
 
-// Each target has a setting file of its own beside the shared files of a service. An edit of it is a version in that target, and nothing
-// in any other environment.
+import "slices"
 
-// A setting is one such edit, with the version that the shared files had at its commit.
-type setting struct {
-	version, shared Version
-	state           settingState
+// Each target has a file of its own beside the shared code of a service. This file has the edits that main has of it, and the settings that
+// each request takes from them.
+
+// An edit is an Edit in the history of main. A revert is an edit back to an older value.
+type edit struct {
+	line     Line
+	from, to Number
+	// code is the code of the service after the merge, and withCode is set if the merge has changed that too.
+	code     Number
+	withCode bool
 }
 
-// A settingState says whether the source branch has a setting.
-type settingState int
+// follows reports whether the merge of some code lacks the edit.
+func (e edit) follows(code Number) bool { return e.code > code || (e.code == code && !e.withCode) }
 
-const (
-	merged settingState = iota
-	unmerged
-	reverted
-)
+func (e edit) isRevert() bool { return e.to < e.from }
 
-// EditSetting records the merge of a target's setting. The source must run the newest shared files of the service.
-func (l *Ledger) EditSetting(environment, service string, v Version) {
-	e := l.at(environment, service)
-	e.settings = append(e.settings, setting{version: v, shared: l.Version(l.Source, service)})
+// An Edit is the change that a merge makes to a target's own file.
+type Edit struct {
+	Environment, Service string
+	Line                 Line
+	Value                Number
 }
 
-// RevertSetting records the merge that restores the value before a setting.
-func (l *Ledger) RevertSetting(environment, service string, v Version) {
-	settings := l.at(environment, service).settings
-	for i := range settings {
-		if settings[i].version == v {
-			settings[i].state = reverted
-		}
+// Merge records a merge with new code of some services and with some edits. It asks the source for that code.
+func (l *Ledger) Merge(code map[string]Number, edits ...Edit) Request {
+	r := Request{versions: map[string]Version{}}
+	for service, n := range code {
+		l.merged[service] = n
+		r.versions[service] = l.at(l.Source, service).atMerge(n)
 	}
-}
-
-// Hotfix asks for a setting on a branch from the version that a service runs.
-func (l *Ledger) Hotfix(environment, service string, v Version) Request {
-	e := l.at(environment, service)
-	e.settings = append(e.settings, setting{version: v, shared: e.sharedOf(e.version), state: unmerged})
-	return l.planned(environment, Request{versions: map[string]Version{service: v}})
-}
-
-// Settings asks for the newest setting of a service. That must be refused if it would bring shared files too.
-func (l *Ledger) Settings(environment, service string) Request {
-	e := l.at(environment, service)
-	v := e.withoutReverted()
-	for _, s := range e.settings {
-		if s.state == merged {
-			v = max(v, s.version)
-		}
-	}
-	r := l.planned(environment, Request{versions: map[string]Version{service: v}})
-	if e.sharedOf(v) != e.sharedOf(e.version) {
-		return r.with(obstacle{service: service, reason: "has unreleased changes before its setting", forbids: true})
+	for _, made := range edits {
+		e := l.at(made.Environment, made.Service)
+		_, withCode := code[made.Service]
+		e.edits = append(e.edits, edit{line: made.Line, from: e.onMain()[made.Line], to: made.Value, code: l.merged[made.Service], withCode: withCode})
 	}
 	return r
 }
 
-// offered returns the version that a promotion gives a service: the files that the source runs, with the last setting that was made for them.
-func (l *Ledger) offered(environment, service string) Version {
-	shared := l.Version(l.Source, service)
-	v := shared
-	for _, s := range l.at(environment, service).settings {
-		if s.shared == shared && s.state == merged {
-			v = s.version
+// OnMain returns the settings that the head of main has for a target.
+func (l *Ledger) OnMain(environment, service string) Settings {
+	return l.at(environment, service).onMain()
+}
+
+// Hotfix asks for another zone, on a branch from the version that a service runs. It is unmerged until a merge has its value.
+func (l *Ledger) Hotfix(environment, service string, zone Number) Request {
+	e := l.at(environment, service)
+	e.hotfixes = append(e.hotfixes, zone)
+	v := e.version
+	v.Settings[Zone] = zone
+	return l.planned(environment, Request{versions: map[string]Version{service: v}})
+}
+
+// Settings asks for the merged settings of a service, with the code that it runs.
+func (l *Ledger) Settings(environment, service string) Request {
+	e := l.at(environment, service)
+	v, refusal := e.withEdits()
+	edits := e.editsAfter(v.Code)
+	if len(edits) == 1 && edits[0].withCode && refusal == "" {
+		refusal = "has only a setting that waits for its code"
+	}
+	r := l.planned(environment, Request{versions: map[string]Version{service: v}, mustFail: refusal != ""})
+	if refusal != "" {
+		return r.with(obstacle{service: service, reason: refusal, forbids: true})
+	}
+	// The edits that are left came with code and only add a line, or a revert or a hotfix has replaced them.
+	if slices.ContainsFunc(edits, func(waiting edit) bool { return waiting.withCode && (v == e.version || !e.onlyAdds(waiting)) }) {
+		return r.with(obstacle{service: service, reason: "has a setting that came with unreleased code"})
+	}
+	return r
+}
+
+// withEdits returns the wanted version with the edits that it lacks, apart from new lines of unreleased code. If one of them cannot be
+// applied, it returns the wanted version and the reason.
+func (e *entry) withEdits() (_ Version, refusal string) {
+	v := e.version
+	for _, next := range slices.Concat(e.lacking(Zone), e.lacking(Backlog)) {
+		switch {
+		case next.withCode && next.from == Absent:
+			continue
+		case next.withCode:
+			return e.version, "has a setting that waits for its code"
+		case next.from != v.Settings[next.line]:
+			return e.version, "has another value than the one that an edit replaces"
+		}
+		v.Settings[next.line] = next.to
+	}
+	return v, ""
+}
+
+// lacking returns the edits of a line since the wanted value, without those that cancel each other.
+func (e *entry) lacking(line Line) (edits []edit) {
+	for _, next := range e.editsAfter(e.version.Code) {
+		switch {
+		case next.line != line:
+		case next.to == e.version.Settings[line]:
+			edits = nil
+		case len(edits) > 0 && edits[len(edits)-1].from == next.to:
+			edits = edits[:len(edits)-1]
+		default:
+			edits = append(edits, next)
+		}
+	}
+	return edits
+}
+
+// onlyAdds reports whether an edit has added a line that no later edit touches.
+func (e *entry) onlyAdds(added edit) bool {
+	return added.from == Absent && !slices.ContainsFunc(e.edits, func(later edit) bool { return later.line == added.line && later.from == added.to })
+}
+
+// offered returns the version that the release of some code gives a service. The code of main comes with the settings of main. Older code
+// comes with those of its merge, and keeps the later ones that the service has, unless main has reverted them.
+func (l *Ledger) offered(environment, service string, code Number) Version {
+	e := l.at(environment, service)
+	if code == l.merged[service] {
+		return Version{code, e.onMain()}
+	}
+	v, kept := e.atMerge(code), e.version.Settings
+	for _, later := range e.editsAfter(code) {
+		if later.isRevert() && later.from == kept[later.line] {
+			kept[later.line] = later.to
+		}
+	}
+	for _, later := range e.editsAfter(code) {
+		if later.to == kept[later.line] {
+			v.Settings[later.line] = later.to
 		}
 	}
 	return v
 }
 
-// withoutReverted returns the wanted version, or that of its shared files if the source branch has reverted it.
-func (e *entry) withoutReverted() Version {
-	for _, s := range e.settings {
-		if s.version == e.version && s.state == reverted {
-			return s.shared
+// Commits returns the merges that name a standing version of a service beyond doubt, oldest first. Code that has run with a setting
+// from after the next merge of code is left out, because it names that version too.
+func (l *Ledger) Commits(environment, service string) (merges []Number) {
+	e := l.at(environment, service)
+	for _, v := range e.standing {
+		isAmbiguous := slices.ContainsFunc(e.edits, func(later edit) bool { return later.code > v.Code && e.hasStood(v.Code, later) })
+		if v == e.atMerge(v.Code) && !isAmbiguous {
+			merges = append(merges, v.Code)
 		}
 	}
-	return e.version
+	return merges
 }
 
-// sharedOf returns the version of the shared files in a version.
-func (e *entry) sharedOf(v Version) Version {
-	for _, s := range e.settings {
-		if s.version == v {
-			return s.shared
-		}
+// hasStood reports whether a standing version has some code with the value of an edit.
+func (e *entry) hasStood(code Number, with edit) bool {
+	return slices.ContainsFunc(e.standing, func(v Version) bool { return v.Code == code && v.Settings[with.line] == with.to })
+}
+
+func (e *entry) editsAfter(code Number) []edit {
+	return slices.DeleteFunc(slices.Clone(e.edits), func(earlier edit) bool { return !earlier.follows(code) })
+}
+
+// atMerge returns the version that the merge of some code has.
+func (e *entry) atMerge(code Number) Version {
+	return Version{code, e.after(e.edits[:len(e.edits)-len(e.editsAfter(code))])}
+}
+
+func (e *entry) onMain() Settings { return e.after(e.edits) }
+
+func (e *entry) after(edits []edit) Settings {
+	settings := e.initial
+	for _, next := range edits {
+		settings[next.line] = next.to
 	}
-	return v
+	return settings
+}
+
+// losesUnmergedHotfix reports whether a version lacks a hotfix that the wanted one has, and main does not.
+func (e *entry) losesUnmergedHotfix(v Version) bool {
+	zone := e.version.Settings[Zone]
+	isMerged := slices.ContainsFunc(e.edits, func(merged edit) bool { return merged.to == zone })
+	return v.Settings[Zone] != zone && slices.Contains(e.hotfixes, zone) && !isMerged
+}
+
+// precedesHotfix reports whether main has merged a hotfix after some code.
+func (e *entry) precedesHotfix(code Number) bool {
+	return slices.ContainsFunc(e.editsAfter(code), func(later edit) bool { return slices.Contains(e.hotfixes, later.to) })
+}
+
+// revertsPartOf reports whether one of the edits from an index on takes back a setting of a version.
+func (e *entry) revertsPartOf(v Version, from int) bool {
+	return slices.ContainsFunc(e.edits[from:], func(later edit) bool { return later.isRevert() && later.from == v.Settings[later.line] })
 }
