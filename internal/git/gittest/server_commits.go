@@ -17,6 +17,8 @@ type Content struct {
 	Parents []string
 	Message string
 	Time    time.Time
+	// Authored is the author date for Store, if that is not Time, as after a rebase.
+	Authored time.Time
 }
 
 // LinkTo precedes the target of a symbolic link in Content.Files.
@@ -58,6 +60,9 @@ func (s *Server) Store(c Content) (string, error) {
 	}
 	author := object.Signature{Name: string(Anybody), Email: string(Anybody) + "@example.test", When: c.Time}
 	commit := &object.Commit{Author: author, Committer: author, Message: c.Message, TreeHash: tree}
+	if !c.Authored.IsZero() {
+		commit.Author.When = c.Authored
+	}
 	for _, parent := range c.Parents {
 		commit.ParentHashes = append(commit.ParentHashes, plumbing.NewHash(parent))
 	}
