@@ -53,7 +53,7 @@ func TestSettingsPassUnreleasedCode(t *testing.T) {
 type unreleased struct {
 	*company
 	shop string
-	// tested is the oldest code that is not released. reverts has the reverts of the later edits that main still has, oldest first.
+	// tested is code that the source has run, and may be ahead of. reverts has the reverts of the later edits that main still has, oldest first.
 	tested  ledger.Number
 	reverts []ledger.Edit
 }
@@ -62,8 +62,7 @@ type unreleased struct {
 func (c *company) workWhileAhead(turns int) {
 	u := &unreleased{company: c, shop: anyOf(c, shops...)}
 	c.liftAll()
-	u.mergeCode()
-	u.tested = c.newest
+	u.begin()
 	for range turns {
 		for range anyOf(c, 1, 1, 2) {
 			anyOf(c, u.editAlone, u.editAlone, u.editAlone, u.editWithCode, u.editWithCode, u.revert, u.revert, u.mergeCode)()
@@ -73,6 +72,12 @@ func (c *company) workWhileAhead(turns int) {
 		}
 		anyOf(c, func() {}, func() {}, u.releaseTested, u.releaseTested, u.releaseHead, u.hotfix, u.rollBackAndLift)()
 	}
+}
+
+// begin merges the code that releaseTested will release.
+func (u *unreleased) begin() {
+	u.mergeCode()
+	u.tested, u.reverts = u.newest, nil
 }
 
 func (u *unreleased) mergeCode() { u.merge(anyOf(u.company, u.shop, sharedModule)) }
@@ -113,22 +118,22 @@ func (u *unreleased) releaseTested() { u.approveAll(u.promoteRelease("eu", u.sho
 // releaseHead releases the code of main, by name or with all that is ready. The source then gets ahead again.
 func (u *unreleased) releaseHead() {
 	u.approveAll(u.promote("eu", slices.Repeat([]string{u.shop}, u.random.IntN(2))...), noFault)
-	u.mergeCode()
-	u.tested, u.reverts = u.newest, nil
+	u.begin()
 }
 
-// hotfix ships a zone from a branch. Another promotion may meet it before it is merged.
+// hotfix ships a zone from a branch. Another promotion may meet it before it is merged, but no named release from before its merge, because
+// that may drop it.
 func (u *unreleased) hotfix() {
 	if u.ledger.IsSuspended("eu", u.shop) {
 		return
 	}
 	zone := u.hotfixSetting(u.shop)
-	anyOf(u.company, func() {}, u.releaseTested, func() { u.approveAll(u.promote("eu"), noFault) }, func() {
+	anyOf(u.company, func() {}, func() { u.approveAll(u.promote("eu"), noFault) }, func() {
 		u.mergeSetting("eu", u.shop, u.nextVersion())
 		u.approveAll(u.promoteSettings("eu", u.shop), noFault)
 	})()
 	u.mergeHotfix(u.shop, zone)
-	u.reverts = nil
+	u.begin()
 }
 
 func (u *unreleased) rollBackAndLift() {

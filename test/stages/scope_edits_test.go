@@ -3,6 +3,7 @@ package stages
 import (
 	"fmt"
 	"regexp"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/test/stages/ledger"
@@ -79,7 +80,9 @@ func (c *company) mergeWithCode(e ledger.Edit, service string, method mergeMetho
 	case squash:
 		merge.Parents = []string{base}
 	case rebase:
-		merge.Time = first.Time
+		first.Authored, first.Time = first.Time.Add(-time.Hour), merge.Time
+		c.moveMain(first)
+		merge.Authored, merge.Parents = first.Authored.Add(time.Minute), []string{c.Revision("main")}
 	case mergeCommit:
 		merge.Parents = []string{base, c.Revision("HEAD")}
 	}

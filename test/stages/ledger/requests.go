@@ -91,18 +91,16 @@ func (l *Ledger) Promotion(environment string, names, documented []string) Reque
 	return l.planned(environment, r)
 }
 
-// Release asks for code of a service that the source has run before its present one. Its producer must not have changed since.
+// Release asks for code of a service that the source has run before its present one. Its producer must not have changed since, and
+// the service must have no later hotfix.
 func (l *Ledger) Release(environment, service string, code Number) Request {
 	r := Request{versions: map[string]Version{}}
 	for _, included := range l.withProducers([]string{service}) {
 		r.versions[included] = l.offered(environment, included, min(code, l.Version(l.Source, included).Code))
 	}
 	r = l.planned(environment, r)
-	switch e := l.at(environment, service); {
-	case code < e.version.Code:
+	if code < l.Version(environment, service).Code {
 		return r.with(obstacle{service: service, reason: "has newer code", forbids: true})
-	case e.precedesHotfix(code):
-		return r.with(obstacle{service: service, reason: "may have a hotfix that is newer than the release"})
 	}
 	return r
 }

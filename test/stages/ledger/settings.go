@@ -178,11 +178,6 @@ func (e *entry) losesUnmergedHotfix(v Version) bool {
 	return v.Settings[Zone] != zone && slices.Contains(e.hotfixes, zone) && !isMerged
 }
 
-// precedesHotfix reports whether main has merged a hotfix after some code.
-func (e *entry) precedesHotfix(code Number) bool {
-	return slices.ContainsFunc(e.editsAfter(code), func(later edit) bool { return slices.Contains(e.hotfixes, later.to) })
-}
-
 // revertsPartOf reports whether one of the edits from an index on takes back a setting of a version.
 func (e *entry) revertsPartOf(v Version, from int) bool {
 	return slices.ContainsFunc(e.edits[from:], func(later edit) bool { return later.isRevert() && later.from == v.Settings[later.line] })
