@@ -113,7 +113,11 @@ func (u *unreleased) revert() {
 	u.reverts = u.reverts[:len(u.reverts)-1]
 }
 
-func (u *unreleased) releaseTested() { u.approveAll(u.promoteRelease("eu", u.shop, u.tested), noFault) }
+func (u *unreleased) releaseTested() {
+	if !u.ledger.HasRevertedSetting("eu", u.shop, u.tested) {
+		u.approveAll(u.promoteRelease("eu", u.shop, u.tested), noFault)
+	}
+}
 
 // releaseHead releases the code of main, by name or with all that is ready. The source then gets ahead again.
 func (u *unreleased) releaseHead() {

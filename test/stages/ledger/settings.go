@@ -113,25 +113,40 @@ func (e *entry) onlyAdds(added edit) bool {
 	return added.from == Absent && !slices.ContainsFunc(e.edits, func(later edit) bool { return later.line == added.line && later.from == added.to })
 }
 
-// offered returns the version that the release of some code gives a service. The code of main comes with the settings of main. Older code
-// comes with those of its merge, and keeps the later ones that the service has, unless main has reverted them.
+// offered returns the version that the release of some code gives a service. It has the last settings that main had with that code, and
+// keeps the later ones that the service has, unless main has reverted them.
 func (l *Ledger) offered(environment, service string, code Number) Version {
 	e := l.at(environment, service)
-	if code == l.merged[service] {
-		return Version{code, e.onMain()}
-	}
-	v, kept := e.atMerge(code), e.version.Settings
-	for _, later := range e.editsAfter(code) {
-		if later.isRevert() && later.from == kept[later.line] {
-			kept[later.line] = later.to
+	earlier, later := e.splitAfter(code)
+	v, kept := Version{code, e.after(earlier)}, e.version.Settings
+	for _, next := range later {
+		if next.isRevert() && next.from == kept[next.line] {
+			kept[next.line] = next.to
 		}
 	}
-	for _, later := range e.editsAfter(code) {
-		if later.to == kept[later.line] {
-			v.Settings[later.line] = later.to
+	for _, next := range later {
+		if next.to == kept[next.line] {
+			v.Settings[next.line] = next.to
 		}
 	}
 	return v
+}
+
+// splitAfter returns the edits before the merge that has replaced some code, and the others.
+func (e *entry) splitAfter(code Number) (earlier, later []edit) {
+	i := slices.IndexFunc(e.edits, func(next edit) bool { return next.code > code })
+	if i < 0 {
+		return e.edits, nil
+	}
+	return e.edits[:i], e.edits[i:]
+}
+
+// HasRevertedSetting reports whether main has replaced some code, and then reverted a setting that it had with that code. A release of the
+// code may then be meant with either value.
+func (l *Ledger) HasRevertedSetting(environment, service string, code Number) bool {
+	e := l.at(environment, service)
+	earlier, _ := e.splitAfter(code)
+	return e.revertsPartOf(Version{code, e.after(earlier)}, len(earlier))
 }
 
 // Commits returns the merges that name a standing version of a service beyond doubt, oldest first. Code that has run with a setting

@@ -32,7 +32,8 @@ func TestSettingsOfRequests(t *testing.T) {
 		{"an unmerged hotfix stays", []step{hotfix, alone(Zone, 4)}, settings, Deleted},
 		{"a merged hotfix is edited", []step{hotfix, alone(Zone, 3), alone(Zone, 4)}, settings, Version{1, Settings{4}}},
 		{"the code of main brings its settings", []step{alone(Zone, 3)}, release, Version{2, Settings{3}}},
-		{"older code brings no edit", []step{withCode(Backlog, 3), alone(Zone, 4)}, release, Version{2, Settings{1}}},
+		{"older code brings an edit that was made for it", []step{alone(Zone, 3), withCode(Backlog, 4)}, release, Version{2, Settings{3}}},
+		{"older code brings no later edit", []step{withCode(Backlog, 3), alone(Zone, 4)}, release, Version{2, Settings{1}}},
 		{"older code keeps an edit", []step{withCode(Backlog, 3), alone(Zone, 4), settle, alone(Zone, 5)}, release, Version{2, Settings{4}}},
 		{"older code drops a reverted edit", []step{withCode(Backlog, 3), alone(Zone, 4), settle, alone(Zone, 1)}, release, Version{2, Settings{1}}},
 	} {
