@@ -102,3 +102,18 @@ func TestMissedDeletionIsJudgedAgain(t *testing.T) {
 		"deleted by Helm, with the right to read it": {given: given(deployed(aOne+bOne, ""), deniedAfterwards), chart: aTwo, want: []string{"!live: b"}},
 	})
 }
+
+func TestUnavailableAPIHidesNoObject(t *testing.T) {
+	t.Parallel()
+	unavailable := func(path string) []func(*world) {
+		return given(deployed(aOne+workload("web", "app:1"), ""), failing("discover "+path, kubetest.ErrInternal))
+	}
+	for name, do := range map[string]call{"an upgrade": deploying, "a teardown": destroying} {
+		t.Run(name, func(t *testing.T) {
+			runScenarios(t, do, map[string]scenario{
+				"the object's API": {given: unavailable("/apis/apps"), chart: aOne, want: []string{"error:", "the API apps/v1 is unavailable", "!wrote:"}},
+				"another API":      {given: unavailable("/apis/batch"), chart: aOne, want: []string{"delete Deployment shop/web"}},
+			})
+		})
+	}
+}

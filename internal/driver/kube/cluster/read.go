@@ -20,12 +20,28 @@ import (
 func (c *Cluster) Get(ctx context.Context, id manifest.ID) (*unstructured.Unstructured, error) {
 	live, err := c.get(ctx, id)
 	switch {
-	case meta.IsNoMatchError(err), apierrors.IsNotFound(err):
+	case meta.IsNoMatchError(err):
+		return nil, c.checkAvailable(id)
+	case apierrors.IsNotFound(err):
 		return nil, nil
 	case err != nil:
 		return nil, Error("read "+id.String(), err)
 	}
 	return live, nil
+}
+
+// checkAvailable returns an error if the server has the API of an object, but cannot list its types, as when an aggregated API server is
+// down. The object's type then looks unknown, although the object may exist.
+func (c *Cluster) checkAvailable(id manifest.ID) error {
+	_, _, err := c.discovery.ServerGroupsAndResources()
+	failures, _ := discovery.GroupDiscoveryFailedErrorGroups(err) // nil for any other error
+	api := id.GVK().GroupVersion()
+	cause := failures[api]
+	if cause == nil || apierrors.IsNotFound(cause) {
+		return nil
+	}
+	return &driver.Error{Op: "read " + id.String(), Detail: "the API " + id.APIVersion + " is unavailable", Err: cause,
+		Fix: "repair the server of the APIService " + api.Version + "." + api.Group + ", or delete that APIService if its server is gone for good"}
 }
 
 func (c *Cluster) get(ctx context.Context, id manifest.ID) (*unstructured.Unstructured, error) {

@@ -57,7 +57,7 @@ func (s *Server) respond(raw *http.Request) (any, error) {
 	served := s.types()
 	s.mu.Unlock()
 	if listing := discover(served, raw.URL.Path); listing != nil {
-		return listing, s.intercept(request{verb: "discover"})
+		return listing, s.intercept(request{verb: "discover " + raw.URL.Path})
 	}
 	r, err := decode(served, raw)
 	if err != nil {

@@ -37,7 +37,7 @@ const Namespace = "shop"
 //
 // Its methods name an object by its address, such as "ConfigMap shop/a", and a request by a verb and that address. The verbs are get,
 // list, apply, create, patch and delete, and a dry run begins with "try", as in "try apply ConfigMap shop/a". A request for the
-// server's types is "discover".
+// server's types is "discover" and its path, as in "discover /apis/apps/v1".
 type Server struct {
 	t    testing.TB
 	http *httptest.Server

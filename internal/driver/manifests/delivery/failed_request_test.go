@@ -1,6 +1,10 @@
 package delivery_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
+)
 
 // TestOneFailedRequestLeavesNoObject fails each request of an operation in turn. A run that fails is repeated.
 func TestOneFailedRequestLeavesNoObject(t *testing.T) {
@@ -31,4 +35,18 @@ func TestOneFailedRequestLeavesNoObject(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestUnavailableAPIHidesNoObject(t *testing.T) {
+	before := a + object("apps/v1", "Deployment", "worker", "spec: {x: one}")
+	unavailable := func(path string) func(*fixture) {
+		return func(f *fixture) { f.Fail("discover "+path, kubetest.ErrInternal) }
+	}
+	const refusal = "the API apps/v1 is unavailable"
+	runRows(t, map[string]row{
+		"a release":  {deployed: before, given: unavailable("/apis/apps"), next: a, fails: refusal},
+		"a teardown": {deployed: before, given: unavailable("/apis/apps"), next: before, run: teardown, fails: refusal},
+		"another API": {deployed: before, given: unavailable("/apis/batch"), next: a,
+			plan: "destroy Deployment worker", writes: "delete Deployment worker"},
+	})
 }
