@@ -65,7 +65,24 @@ func (f *Finder) mayReceive(ctx context.Context, n driver.Neighbor, id manifest.
 	namespace := cmp.Or(n.Spec.Get("namespace").Str(), n.Spec.Path("delivery", "namespace").Str(), n.Spec.Path("materialize", "namespace").Str())
 	isUnknown := namespace == "" || namespace == expression.Placeholder
 	mayBeInNamespace := id.Namespace == "" || isUnknown || n.Mentions(ctx, id.Namespace)
-	return mayBeInNamespace && n.Mentions(ctx, id.Name)
+	return mayBeInNamespace && mayName(ctx, n, id.Name)
+}
+
+// mayName reports whether a neighbor's files have a name, or both parts from which a template builds it. One part must have the hyphen, as
+// in {{ .Values.prefix }}-web, unless the first is the name of the release, to which a chart's helpers add that.
+func mayName(ctx context.Context, n driver.Neighbor, name string) bool {
+	has := func(word string) bool { return n.Mentions(ctx, word) }
+	release := cmp.Or(n.Spec.Get("releaseName").Str(), n.Spec.Path("materialize", "releaseName").Str())
+	for i, char := range name {
+		if char != '-' {
+			continue
+		}
+		head, tail := name[:i], name[i+1:]
+		if (head == release && has(tail)) || (has("-"+tail) && has(head)) || (has(head+"-") && has(tail)) {
+			return true
+		}
+	}
+	return has(name)
 }
 
 // Redefiner describes another Unit that has yet to be deployed and applies the CustomResourceDefinition of an object, or returns "". A Unit

@@ -100,6 +100,7 @@ func TestReceiverThatCannotBeRendered(t *testing.T) {
 	t.Parallel()
 	unrenderable := &driver.RenderingError{Err: errors.New("the chart is broken")}
 	rollback := func(f *fixture) { f.earlier = []driver.Neighbor{} }
+	named := func(name string) string { return object("ConfigMap", name+", namespace: shop") }
 	corrected := func(f *fixture) { f.unpublished = f.neighbor("db", driver.NeighborUnpublished, "", settings, nil) }
 	for name, c := range map[string]struct {
 		live, unit string
@@ -113,6 +114,11 @@ func TestReceiverThatCannotBeRendered(t *testing.T) {
 		"in another Stack":               {settings, "store/db", "shop settings", unrenderable, nil, "fails"},
 		"the successor":                  {settings, "app", "", unrenderable, nil, "fails"},
 		"its files lack the name":        {settings, "db", "shop", unrenderable, nil, "deletes"},
+		"a template adds the prefix":     {named("store-web"), "db", "shop store -web", unrenderable, nil, "fails"},
+		"a template adds the suffix":     {named("web-dev"), "db", "shop web- dev", unrenderable, nil, "fails"},
+		"its release is the prefix":      {named("db-web"), "db", "shop web", unrenderable, nil, "fails"},
+		"a template with another prefix": {named("store-web"), "db", "shop -web", unrenderable, nil, "deletes"},
+		"only the words of the name":     {named("store-web"), "db", "shop store web", unrenderable, nil, "deletes"},
 		"a preview in another namespace": {settings, "preview/db", "settings", unrenderable, nil, "deletes"},
 		"it only cannot be asked":        {settings, "db", "shop settings", errors.New("no login"), nil, "deletes"},
 		"the successor cannot be asked":  {settings, "app", "", errors.New("no login"), nil, "deletes"},
