@@ -26,6 +26,9 @@ type Rendering struct {
 	// Published returns the spec and the payload that this rendering is to replace on the desired branch. Both are nil for a new Unit.
 	// Published itself is nil if the result is only inspected, and the driver then refuses no probable mistake.
 	Published func() (spec *document.Node, files map[string][]byte)
+	// HasPrecedent reports whether any environment has published a matching payload for a Unit of this kind that has the same local name or
+	// source path. It may fetch, and may be nil.
+	HasPrecedent func(ctx context.Context, matches func(spec *document.Node, files map[string][]byte) bool) (bool, error)
 	// Untrusted is nil for trusted code.
 	Untrusted *UntrustedSource
 }

@@ -126,7 +126,7 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		Projection:   r.projection,
 		Source: desired.Source{Tree: documents.Index, Revision: documents.Revision, At: b.reader.Analyzer.Index, Hasher: b.cache.hasher,
 			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs(view), Unborn: b.readsUnborn(ctx)},
-		Materializer:      b.materializer(),
+		Materializer:      b.materializer(view),
 		State:             view.State,
 		Promotion:         from,
 		MayBePromoted:     r.mayBePromoted(view),

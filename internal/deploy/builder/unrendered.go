@@ -6,14 +6,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // materializer returns the renderer of payloads, or a stand-in for candidates that are only inspected.
-func (b *Builder) materializer() desired.Materializer {
+func (b *Builder) materializer(view *environment.View) desired.Materializer {
 	if b.reader.Inspecting {
 		return unrendered{b.reader.Drivers}
 	}
-	return b.renderer()
+	return withPrecedents{b.renderer(), view}
 }
 
 // unrendered is a Materializer that runs no tool, and returns a placeholder as the payload. A build renders only the Units whose

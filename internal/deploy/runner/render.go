@@ -77,7 +77,8 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (drive
 	defer removeTempDir(temp)
 	log := &lineLog{emit: func(line string) { e.Emit(report.UnitOutput{Unit: request.Unit, Line: line}) }}
 	defer log.flush()
-	task := driver.Rendering{Spec: request.Spec, TempDir: temp, Log: e.Masker.Writer(log), Published: request.Published, Untrusted: r.untrusted}
+	task := driver.Rendering{Spec: request.Spec, TempDir: temp, Log: e.Masker.Writer(log), Published: request.Published,
+		HasPrecedent: request.HasPrecedent, Untrusted: r.untrusted}
 	if request.Proposed != nil {
 		task.Proposed = func(ctx context.Context) ([]map[string][]byte, error) { return request.Proposed(ctx, request.Unit) }
 	}

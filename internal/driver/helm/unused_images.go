@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/imagecheck"
@@ -52,7 +53,21 @@ func checkLostImages(ctx context.Context, u driver.Unit, in *intent, text string
 		return err
 	}
 	next := imagecheck.Release{Images: chart.Images(u.Spec, "/values", text, chart.ValueReads(loaded)), Objects: in.rendering.objectsAndHooks()}
-	return next.Check(previous)
+	return next.Check(previous, func(entry string) (bool, error) { return hasImagePrecedent(ctx, u, entry) })
+}
+
+// hasImagePrecedent reports whether a Unit of any environment has deployed the same chart with an image at a pointer of its values.
+func hasImagePrecedent(ctx context.Context, u driver.Unit, entry string) (bool, error) {
+	if u.Previous.HasPrecedent == nil {
+		return false, nil
+	}
+	return u.Previous.HasPrecedent(ctx, func(_ string, other *document.Node) bool {
+		isSameChart := document.Equal(other.Get("chart"), u.Spec.Get("chart"))
+		if u.Spec.Get("chart").IsNull() {
+			isSameChart = isSameChart && other.Path("source", "path").Str() == u.Spec.Path("source", "path").Str()
+		}
+		return isSameChart && slices.ContainsFunc(chart.Images(other, "/values", "", nil), func(image imagecheck.Image) bool { return image.Entry == entry })
+	})
 }
 
 func (r *rendering) objectsAndHooks() (all manifest.Objects) {

@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ import (
 
 // checkImages fails a rendering that loses one of the Unit's images (see package imagecheck), and returns the warnings about other missing
 // images.
-func checkImages(r driver.Rendering, out rendered) (warnings []string, err error) {
+func checkImages(ctx context.Context, r driver.Rendering, out rendered) (warnings []string, err error) {
 	next := imagecheck.Release{Images: imagesOf(r.Spec, out)}
 	warnings = next.Warnings()
 	if len(warnings) == 0 || r.Published == nil {
@@ -27,10 +28,22 @@ func checkImages(r driver.Rendering, out rendered) (warnings []string, err error
 	}
 	var previous imagecheck.Release
 	if spec, files := r.Published(); spec != nil {
-		previous.Images = imagesOf(spec, rendered{})
-		previous.Objects, _ = manifest.Read(files) // a damaged payload must not stop its replacement
+		previous = publishedRelease(spec, files)
 	}
-	return warnings, next.Check(previous)
+	return warnings, next.Check(previous, func(entry string) (bool, error) {
+		if r.HasPrecedent == nil {
+			return false, nil
+		}
+		return r.HasPrecedent(ctx, func(spec *document.Node, files map[string][]byte) bool {
+			return publishedRelease(spec, files).IsPrecedent(next, entry)
+		})
+	})
+}
+
+// publishedRelease returns the images and the objects of a published Unit.
+func publishedRelease(spec *document.Node, files map[string][]byte) imagecheck.Release {
+	objects, _ := manifest.Read(files) // a damaged payload must not stop its replacement
+	return imagecheck.Release{Images: imagesOf(spec, rendered{}), Objects: objects}
 }
 
 // imagesOf returns the images that a spec sets. out is its rendering.

@@ -69,7 +69,7 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 			return driver.Payload{}, err
 		}
 	}
-	imageWarnings, err := checkImages(r, out)
+	imageWarnings, err := checkImages(ctx, r, out)
 	if err != nil {
 		return driver.Payload{}, err
 	}

@@ -33,6 +33,8 @@ type Rendering struct {
 	Proposed ProposedPayloads
 	// Published returns the Unit's current spec and payload, or nil if it has no payload.
 	Published func() (spec *document.Node, files map[string][]byte)
+	// HasPrecedent reports whether any environment has published a matching payload for the same application. It may be nil.
+	HasPrecedent func(ctx context.Context, matches func(spec *document.Node, files map[string][]byte) bool) (bool, error)
 }
 
 // ProposedPayloads returns the files of a Unit's payload in each candidate under review.

@@ -21,6 +21,8 @@ type Precedent struct {
 	// Deployed returns the document of the last successful run, or nil if there was none. It may fetch. It is the evidence for a rule that
 	// applies when a driver runs, because the document that such a rule refuses is published already.
 	Deployed func() *resource.Unit
+	// Payload returns the rendered files of Desired, which must have some.
+	Payload func() (map[string][]byte, error)
 }
 
 // HasPrecedent reports whether a Unit of any environment matches. It fetches the other environments only if no Unit of the view does.
@@ -35,7 +37,8 @@ func (v *View) HasPrecedent(ctx context.Context, matches func(Precedent) bool) (
 			}
 			return r.unitOfReceipt(ctx, receipt.Receipt, u)
 		}
-		if matches(Precedent{Environment: v.Environment, Name: name, Desired: u, Deployed: deployed}) {
+		payload := func() (map[string][]byte, error) { return v.State.Payload(name) }
+		if matches(Precedent{Environment: v.Environment, Name: name, Desired: u, Deployed: deployed, Payload: payload}) {
 			return true, nil
 		}
 	}
@@ -70,7 +73,10 @@ func (r *Repository) precedentsAt(ctx context.Context, environment string, docum
 			}
 			return r.unitOfReceipt(ctx, receipt, u)
 		}
-		all = append(all, Precedent{Environment: environment, Name: name, Desired: u, Deployed: deployed})
+		payload := func() (map[string][]byte, error) {
+			return observed.Plane{Tree: documents}.Payload(&observed.Unit{Unit: u, Name: name})
+		}
+		all = append(all, Precedent{Environment: environment, Name: name, Desired: u, Deployed: deployed, Payload: payload})
 	}
 	return all
 }

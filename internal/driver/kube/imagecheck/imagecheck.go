@@ -6,8 +6,11 @@ package imagecheck
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -45,14 +48,45 @@ func (r Release) Warnings() (warnings []string) {
 	return warnings
 }
 
-// Check returns an error for a missing image if a container that ran it in the previous release now runs another, or if its entry is new
-// and may be meant for a container. Only a container that has none of the Unit's images counts.
-func (r Release) Check(previous Release) error {
-	unset := r.Objects.Images()
-	maps.DeleteFunc(unset, func(_ manifest.Container, running string) bool {
+// IsPrecedent reports whether another release of the application shows that an entry which is missing in next is no mistake. It must have
+// the entry too. Either no container has that image, or it also leaves all the images that next leaves unset. In the second case, next only
+// lacks a part, as the files of an older release do.
+func (r Release) IsPrecedent(next Release, entry string) bool {
+	i := slices.IndexFunc(r.Images, func(image Image) bool { return image.Entry == entry })
+	if i < 0 {
+		return false
+	}
+	isUsed := slices.ContainsFunc(slices.Collect(maps.Values(r.Objects.Images())), r.Images[i].Matches)
+	return !isUsed || repositories(r.unset()).IsSuperset(repositories(next.unset()))
+}
+
+// unset returns the image of each container that has none of the Unit's images.
+func (r Release) unset() map[manifest.Container]string {
+	images := r.Objects.Images()
+	maps.DeleteFunc(images, func(_ manifest.Container, running string) bool {
 		isSet := slices.ContainsFunc(r.Images, func(image Image) bool { return image.Matches(running) })
 		return isSet || strings.Contains(running, expression.Placeholder)
 	})
+	return images
+}
+
+// version matches the tag and the digest of an image.
+var version = regexp.MustCompile(`[:@][^/]*$`)
+
+func repositories(images map[manifest.Container]string) sets.Set[string] {
+	names := sets.New[string]()
+	for _, image := range images {
+		names.Insert(version.ReplaceAllString(image, ""))
+	}
+	return names
+}
+
+// Check returns an error for a missing image if a container that ran it in the previous release now runs another, or if its entry is new
+// and may be meant for a container. Only a container that has none of the Unit's images counts.
+//
+// hasPrecedent reports whether the same application shows elsewhere that an entry is no mistake. Such an entry is not new.
+func (r Release) Check(previous Release, hasPrecedent func(entry string) (bool, error)) error {
+	unset := r.unset()
 	ran := previous.Objects.Images()
 	for _, image := range r.Images {
 		if !image.Missing || image.Tolerated {
@@ -60,7 +94,13 @@ func (r Release) Check(previous Release) error {
 		}
 		i := slices.IndexFunc(previous.Images, func(earlier Image) bool { return earlier.Entry == image.Entry })
 		if i < 0 && !image.Optional && len(unset) > 0 {
-			return driver.Invalid(image.Pointer, image.Problem, image.Fix+", or remove it from the Unit")
+			isOld, err := hasPrecedent(image.Entry)
+			if err != nil {
+				return err
+			}
+			if !isOld {
+				return driver.Invalid(image.Pointer, image.Problem, image.Fix+", or remove it from the Unit")
+			}
 		}
 		var losers []string
 		for container := range unset {
