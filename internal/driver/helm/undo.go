@@ -47,20 +47,21 @@ func undoFailure(ctx context.Context, o *operation, failed *intent, cause error)
 		return cause
 	}
 	o.out.WarnAll(warnings...)
+	failure = withoutLogAdvice(*failure)
 	if err := back.execute(ctx, in, nil); err != nil { // without changes, the attempt record keeps those of the upgrade
 		o.out.Warn("the rollback to revision %d has failed too: %v", in.target.Version, err)
-		return cause
+		return failure
 	}
-	return undone(*failure, in.target.Version)
+	failure.Detail += fmt.Sprintf("; the release was rolled back to revision %d", in.target.Version)
+	failure.Err = errors.Join(failure.Err, driver.ErrUndone)
+	return failure
 }
 
-// undone returns the error of an upgrade after the release has returned to a revision.
-func undone(failure driver.Error, revision int) error {
+// withoutLogAdvice returns a copy of an upgrade's error that advises no kubectl logs for the pods that a rollback deletes, even a failed one.
+func withoutLogAdvice(failure driver.Error) *driver.Error {
 	if pods, ok := errors.AsType[*rollout.Failure](failure.Err); ok {
 		failure.Detail = strings.Replace(failure.Detail, pods.Error(), pods.AfterRollback(), 1)
 	}
-	failure.Detail += fmt.Sprintf("; the release was rolled back to revision %d", revision)
-	failure.Err = errors.Join(failure.Err, driver.ErrUndone)
 	return &failure
 }
 
