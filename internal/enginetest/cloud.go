@@ -49,6 +49,9 @@ const (
 	cancellation
 	// undoneFailure is a failure that the driver has undone.
 	undoneFailure
+	// crash is a failure whose workload stays broken, so that the next run has a preexistingFault.
+	crash
+	preexistingFault
 )
 
 // resources are the values of one Unit's resources by address. They are replaced as a whole, never edited.
@@ -127,6 +130,11 @@ func (c *cloud) inject(key, step string) error {
 		return &driver.Error{Op: step, Detail: "the Unit is broken"}
 	case undoneFailure:
 		return &driver.Error{Op: step, Detail: "the Unit is broken", Err: driver.ErrUndone}
+	case crash:
+		c.faults[key] = preexistingFault
+		return &driver.Error{Op: step, Detail: "the Unit is broken"}
+	case preexistingFault:
+		return &driver.Error{Op: step, Detail: "the Unit was broken before", Err: driver.ErrPreexisting}
 	case cancellation:
 		c.cancelJob()
 		return &driver.Error{Op: step, Err: context.Canceled}

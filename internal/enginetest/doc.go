@@ -16,6 +16,7 @@
 //	live ENV/UNIT RESOURCES     assert "none", or the release and the variables, as in "v2 input=v1"; drift sets them
 //	break ENV/UNIT              make the Unit's runs fail, until mend; interrupt makes them cancel their job,
 //	                            and undo makes them fail and restore the previous release
+//	decay ENV/UNIT              make them fail for a fault that is older than the run; after crash, the first one causes it
 //
 //	unit ENV/NAME [PRODUCER]    add a Terraform Unit, whose variable input is the producer's release
 //	stack ENV/NAME              add a Stack of the template service, with the Units api and web, which reads api

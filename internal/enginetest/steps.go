@@ -38,6 +38,8 @@ var standardSteps = map[string]Step{
 	"break":     func(w *World, unit string) { w.cloud.setFault(unit, failure) },
 	"interrupt": func(w *World, unit string) { w.cloud.setFault(unit, cancellation) },
 	"undo":      func(w *World, unit string) { w.cloud.setFault(unit, undoneFailure) },
+	"crash":     func(w *World, unit string) { w.cloud.setFault(unit, crash) },
+	"decay":     func(w *World, unit string) { w.cloud.setFault(unit, preexistingFault) },
 	"mend":      func(w *World, unit string) { w.cloud.setFault(unit, noFault) },
 	"drift":     (*World).drift, "live": (*World).live, "ran": (*World).ran,
 

@@ -25,7 +25,7 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	}
 	attempt, _ := t.view.State.Attempt(t.Unit.Name) // the Unit's status reports an unreadable record
 	u.Previous.Dirty = attempt.Invalidates()
-	u.Previous.MayBeAtFault = attempt.MayBeAtFault()
+	u.Previous.MayBeAtFault = t.journal.MayBeAtFault(attempt)
 	if t.receipt == nil {
 		return nil
 	}

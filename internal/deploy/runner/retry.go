@@ -29,7 +29,8 @@ func (w *Session) withLimits(ctx context.Context, t Task, attempt func(context.C
 	}
 	policy := retry.Policy{
 		Attempts: settings.Retry.Attempts, Delay: settings.Retry.Delay, MaxDelay: maxRetryDelay,
-		Notify: func(failed int, _ error, wait time.Duration) {
+		Notify: func(failed int, cause error, wait time.Duration) {
+			t.journal.NoteRetry(cause)
 			w.executor.Emit(report.UnitOutput{Unit: t.Unit.Name, Line: fmt.Sprintf("RETRY   attempt %d of %d failed; retrying in %s",
 				failed, settings.Retry.Attempts, wait.Round(time.Millisecond))})
 		},

@@ -3,6 +3,7 @@ package journal
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
@@ -42,7 +43,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	}
 	outcome := outcomeOf(ctx, cause)
 	isRepair := j.begun && j.followsOnlyRepairs() && j.Redeploys(ctx)
-	isPreexisting := j.begun && errors.Is(cause, driver.ErrPreexisting) && !j.priorAttempt.MayBeAtFault()
+	isPreexisting := j.begun && errors.Is(cause, driver.ErrPreexisting) && !j.MayBeAtFault(j.priorAttempt)
 	isUndone := j.begun && errors.Is(cause, driver.ErrUndone)
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
@@ -82,6 +83,25 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 		return
 	}
 	j.early = nil
+}
+
+// NoteRetry notes the error of a try that spec.retry repeats. It does nothing for a nil Journal.
+func (j *Journal) NoteRetry(cause error) {
+	if j != nil && j.begun {
+		j.retried = append(j.retried, cause)
+	}
+}
+
+// MayBeAtFault is resource.Attempt.MayBeAtFault for the runs of a record and the task's earlier tries. j and prior may be nil.
+func (j *Journal) MayBeAtFault(prior *resource.Attempt) bool {
+	if j != nil {
+		for _, cause := range slices.Backward(j.retried) {
+			if isUndone := errors.Is(cause, driver.ErrUndone); isUndone || !errors.Is(cause, driver.ErrPreexisting) {
+				return !isUndone
+			}
+		}
+	}
+	return prior.MayBeAtFault()
 }
 
 // followsOnlyRepairs reports whether every run that began a change between the Unit's Receipt and this task is known to be a repair.

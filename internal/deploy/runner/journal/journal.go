@@ -72,6 +72,8 @@ type Journal struct {
 	begun bool
 	// priorAttempt is the Unit's attempt record from before the first BeginChange, or nil.
 	priorAttempt *resource.Attempt
+	// retried are the errors of the task's earlier tries, from the first that began a change.
+	retried []error
 	// series is the DesiredRevision in this task's attempt record. If the stored record has another one when the task ends,
 	// a run for another document came in between.
 	series string

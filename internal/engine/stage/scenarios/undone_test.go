@@ -73,3 +73,22 @@ func TestUndoneReleaseInAPipeline(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+func TestRetryFindsABrokenWorkload(t *testing.T) {
+	const attempt = "show observed/dev:.gitopsctr/attempts/units/app.json"
+	enginetest.Table{
+		Steps: ownSteps,
+		Given: "unit dev/app; set dev/app spec.retry {attempts: 2, delay: 1ms}; deploy dev; release app v2; push",
+		Rows: []enginetest.Row{{
+			Name:     "the first try has broken it",
+			Given:    "crash dev/app",
+			Succeeds: "pushed fails",
+			Then:     "prints was broken before; prints gitopsctr rollback; " + attempt + "; omits preexisting",
+		}, {
+			Name:     "it was broken before the first try",
+			Given:    "decay dev/app",
+			Succeeds: "pushed fails",
+			Then:     "omits gitopsctr rollback; " + attempt + "; prints preexisting",
+		}},
+	}.Run(t)
+}
