@@ -96,7 +96,7 @@ func prepareUndo(ctx context.Context, o *operation, failed *intent, revision int
 	}
 	for i := range in.effects {
 		e := &in.effects[i]
-		if reason := reasonToSpare(e, failed, o.history); reason != "" {
+		if reason := reasonToSpare(e, failed, o.liveRelease); reason != "" {
 			e.leave(reason)
 			in.writer.spared = append(in.writer.spared, e.Key())
 			warnings = append(warnings, fmt.Sprintf("%s stays as the failed upgrade left it, because %s; the restored release does not have it", e, reason))

@@ -14,13 +14,14 @@ import (
 
 // This file keeps an undo, which nobody reviews, from losing data. Secrets never stop it, because the stored revision has their content.
 
-// reasonToSpare says why an undo must not carry out the deletion of an effect. It returns "" if it may, or if the effect is no such deletion.
-// h ends with the revision of the failed upgrade.
-func reasonToSpare(e *effect, failed *intent, h history) string {
+// reasonToSpare says why an undo must not delete an object that it removes from the release. It returns "" if it may, or if the effect is no
+// such removal. The history of s ends with the revision of the failed upgrade.
+func reasonToSpare(e *effect, failed *intent, s *liveRelease) string {
+	staysForAnother := e.left && e.next == nil && s.spec.owns(e.live)
 	switch {
-	case e.Action != diff.Destroy || e.indirect:
+	case e.indirect, e.Action != diff.Destroy && !staysForAnother:
 		return ""
-	case predatesFailures(e.live, failed, h):
+	case predatesFailures(e.live, failed, s.history):
 		return "it existed before"
 	case manifest.HoldsData(e.live):
 		return "it may hold data"
