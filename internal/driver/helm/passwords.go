@@ -15,6 +15,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -43,7 +44,7 @@ func (o *operation) keepPasswords(ctx context.Context, in *intent) error {
 			"set a password again if it was rotated since: %v", wording.Some(names, 5), in.target.Version, err)
 		return ctx.Err()
 	}
-	target, err := o.withLookups(ctx, in.target, now)
+	target, err := o.withLookups(ctx, in.rendering, now)
 	if err != nil {
 		return err
 	}
@@ -126,8 +127,9 @@ func storedChart(revision *release.Release) *loadedChart {
 	}}
 }
 
-// withLookups returns a copy of a revision whose objects have the looked-up data of now, a new rendering of its chart.
-func (o *operation) withLookups(ctx context.Context, stored *release.Release, now *rendering) (*release.Release, error) {
+// withLookups returns a copy of the target's revision whose objects have the looked-up data of now, a new rendering of its chart.
+func (o *operation) withLookups(ctx context.Context, target, now *rendering) (*release.Release, error) {
+	stored := target.revision
 	last, err := o.parser.read(o.history.last())
 	if err != nil {
 		return nil, err
@@ -141,6 +143,9 @@ func (o *operation) withLookups(ctx context.Context, stored *release.Release, no
 	copied.Metadata = &metadata
 	revision.Chart = &copied
 	revision.Hooks = copyHooks(stored.Hooks)
+	if !slices.ContainsFunc(slices.Concat(target.objects, target.hooks), l.changesData) { // a new checksum alone would only restart pods
+		return &revision, nil
+	}
 	for _, hook := range revision.Hooks {
 		if hook.Manifest, err = l.rewrite(hook.Manifest); err != nil {
 			return nil, err
@@ -229,6 +234,17 @@ func (l lookups) changes(stored object) map[string]string {
 		return value, false
 	})
 	return changes
+}
+
+// changesData reports whether a stored object gets another value in a field that is no checksum. A checksum may differ although nothing was
+// rotated, because in an installation each include of a Secret's template generates its own password.
+func (l lookups) changesData(stored object) bool {
+	for pointer := range l.changes(stored) {
+		if !diff.IsChecksum(pointer) {
+			return true
+		}
+	}
+	return false
 }
 
 // overwritten reports whether the last revision has given a field of a stored object another value, which it did not look up. A

@@ -115,6 +115,8 @@ func TestUndoLosesNoData(t *testing.T) {
 		"the fix takes the claim again": {given: then(first, failedWith(aTwo+dataClaim+failsLate, undoing)), chart: aTwo + dataClaim, fields: undoing, want: []string{"!wrote: delete", "!WARN"}},
 
 		"an adopted object": {given: then(first, existing), chart: aTwo + bOne + failsLate, fields: adopting, want: spares("ConfigMap shop/b", "it existed before")},
+		"adopted from a release that had it": {given: then(first, deployedBy("dev/other", bOne, "releaseName: other")), chart: aTwo + bOne + failsLate, fields: adopting,
+			want: spares("ConfigMap shop/b", "it existed before")},
 		"adopted before an earlier undo": {given: then(first, existing, failedWith(aTwo+bOne+failsLate, adopting)), chart: aTwo + bOne + failsLate, fields: adopting,
 			want: spares("ConfigMap shop/b", "it existed before")},
 		"adopted by an upgrade that was not undone": {given: then(first, existing, failedWith(aTwo+bOne+failsLate, "takeOwnership: true"), createdAt(time.Now().Add(-time.Hour))),
@@ -212,11 +214,15 @@ func TestUndoOfAWorkloadThatWasNotReady(t *testing.T) {
 	const fields = undoing + ", wait: true, timeoutSeconds: 1"
 	workload := manifestOf("apps/v1 Deployment", "name: web", "spec: {replicas: 1}")
 	first := given(deployed(aOne+workload, ""))
+	crashing := manifestOf("Pod", "name: new", "spec: {containers: [{name: app}]}\nstatus: {phase: Running, containerStatuses: [{name: app, restartCount: 1, "+
+		"state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}}]}")
 	runScenarios(t, deployingOrUndoing, map[string]scenario{
 		"before any failed run": {given: first, chart: aTwo + workload, fields: fields,
 			want: []string{originalError, notUndone, "live: a map[x:two]", "not rolled back, because only a workload that was not ready before"}},
 		"after a run that may have broken it": {given: first, chart: aTwo + workload, fields: fields, unit: with(func(u *driver.Unit) { u.Previous.MayBeAtFault = true }),
 			want: []string{originalError, notUndone, "live: a map[x:one]", "the rollback to revision 1 has failed too"}},
+		"a failed undo has deleted the pod": {given: first, chart: aTwo + workload + crashing, fields: fields,
+			want: []string{originalError, notUndone, "wrote: delete Pod shop/new", "has failed too", "exit code 1; ", "!--previous; "}},
 	})
 }
 
@@ -232,5 +238,28 @@ func TestUndoWithPatchesAndManualRollbacks(t *testing.T) {
 		"their revert is idle":             {given: then(first, failedWith(aOne+failsLate, patched("bad"))), chart: aOne, fields: patched("good"), want: []string{"is up to date"}},
 		"an undo is no rollback by hand":   {given: byHand, chart: aThree, want: []string{"live: a map[x:three]"}},
 		"a rollback by hand still applies": {given: byHand, chart: aTwo, want: []string{"error:", "helm rollback has undone"}},
+	})
+}
+
+func TestUndoRestartsNoPodForAChecksum(t *testing.T) {
+	// As in many charts, the checksum of an installation is that of another random password than the Secret's.
+	const password = `{{ dig "data" "password" (randAlphaNum 16 | b64enc) (lookup "v1" "Secret" "shop" "login") `
+	chart := manifestOf("Secret", "name: login", "data: {password: '"+password+"}}'}") +
+		manifestOf("Pod", "name: web, annotations: {checksum/login: '"+password+"| sha256sum }}'}", "")
+	restarts := func(want bool, steps ...func(*world)) scenario {
+		compare := func(w *world) {
+			checksum := func() string { return w.Get("Pod shop/web").GetAnnotations()["checksum/login"] }
+			before := checksum()
+			w.t.Cleanup(func() {
+				if got := checksum() != before; got != want {
+					w.t.Errorf("the checksum has changed: %t, want %t", got, want)
+				}
+			})
+		}
+		return scenario{given: then(given(refusesHooks, deployed(chart, ""), compare), steps...), chart: chart + failsEarly, fields: undoing, want: []string{originalError, isUndone}}
+	}
+	runScenarios(t, deployingOrUndoing, map[string]scenario{
+		"the same password":  restarts(false),
+		"a rotated password": restarts(true, rotated(newPassword)),
 	})
 }
