@@ -18,7 +18,6 @@ const (
 	MaterializedPath     = "materialized"    // payloads
 	PromotionStem        = "promotion"       // the Promotion, with a suffix
 	BlocksPath           = ".gitopsctr/transition-blocks.json"
-	DelayedPath          = ".gitopsctr/delayed" // not in the Python implementation
 	CleanupPath          = ".gitopsctr/cleanup/units"
 	TombstonesPath       = ".gitopsctr/incarnations/resources"
 	ContextsPath         = ".gitopsctr/projection-contexts"
@@ -29,6 +28,10 @@ const (
 	ServicesPath         = ".gitopsctr/services.json"
 	ExternalReceiptsPath = ".gitopsctr/external-receipts.json"
 )
+
+// DelayedPath has the next files of delayed Units. It lies among the reference records, because every release rebuilds that directory
+// when it applies documents, and copies the others. So no delayed file outlives a newer commit.
+const DelayedPath = ".gitopsctr/references/.delayed"
 
 // DelayedDir returns the prefix below which a direct Unit's next files are stored while external manifests wait for a dependency.
 func DelayedDir(unit string) string { return DelayedPath + "/" + unit + "/" }

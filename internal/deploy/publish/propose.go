@@ -211,7 +211,7 @@ func Comparable(edits []gitstate.Edit, base, candidate *gitstate.Snapshot) []git
 		return references.IsPath(e.Path) && (candidate.BlobID(e.Path) == "" || candidate.BlobID(e.Path) == base.BlobID(e.Path))
 	})
 	for _, f := range base.Files(references.Dir) {
-		if candidate.BlobID(f.Path) == "" {
+		if references.IsPath(f.Path) && candidate.BlobID(f.Path) == "" {
 			edits = append(edits, gitstate.Edit{Path: f.Path, Delete: true})
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -26,7 +27,9 @@ type Record []*expression.Reference
 func Path(unit string) string { return Dir + "/" + unit + ".json" }
 
 // IsPath reports whether a file is a record.
-func IsPath(file string) bool { return strings.HasPrefix(file, Dir+"/") }
+func IsPath(file string) bool {
+	return strings.HasPrefix(file, Dir+"/") && !strings.HasPrefix(file, resource.DelayedPath+"/")
+}
 
 // Read returns the record of a Unit with a desired spec. It is nil if the file is missing, invalid or for another spec; nothing
 // is then known about the Unit's fields.
