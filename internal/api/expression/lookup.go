@@ -68,6 +68,8 @@ const (
 	DependencyNotReady Cause = "dependency is not ready"
 	// DependencyNotDeployed means that external manifests wait for the Receipt of a dependency.
 	DependencyNotDeployed Cause = "dependency is not deployed"
+	// OnHold means that a hold was placed on external manifests while they waited.
+	OnHold Cause = "a hold stops its manifests"
 	// NotPromoted means that the last promotion lacks a Unit which a later one may bring. It occurs only in previews.
 	NotPromoted Cause = "value has not been promoted yet"
 	// NotDeployed means that a producer in another environment has no Receipt for its current desired document.

@@ -139,6 +139,8 @@ func (r Result) input(ctx context.Context, view *environment.View, from *desired
 		Repaired:          b.Request.Drifted,
 		Dry:               b.Request.Dry,
 		Undelayed:         r.undelayed(view),
+		Withheld:          func(unit string) bool { return documents.FromDesiredState && view.Origins().Unfinished(unit) },
+		Mentions:          b.mentions,
 		Previous:          r.reusable,
 		Predictions:       values,
 	}

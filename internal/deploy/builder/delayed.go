@@ -1,6 +1,7 @@
 package builder
 
 import (
+	"context"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -25,6 +26,11 @@ func (e Expansion) addDelayed(view *environment.View, in *desired.Input) {
 			in.Declarations = append(slices.Clip(in.Declarations), d)
 		}
 	}
+}
+
+// mentions implements desired.Input.Mentions.
+func (b *Builder) mentions(ctx context.Context, r desired.Rendering, name string) bool {
+	return b.renderer().Mentions(ctx, r, name)
 }
 
 // undelayed returns the value of desired.Input.Undelayed. A rollback waits for no dependency, and a candidate that is only inspected has

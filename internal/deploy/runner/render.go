@@ -19,9 +19,10 @@ import (
 
 // A Renderer renders the payloads of a candidate. A run builds many candidates, so it caches each Unit's last payload.
 type Renderer struct {
-	executor  *Executor
-	untrusted *driver.UntrustedSource
-	sources   *checkout.Sources
+	executor    *Executor
+	environment string
+	untrusted   *driver.UntrustedSource
+	sources     *checkout.Sources
 
 	mu   sync.Mutex
 	last map[string]rendered
@@ -38,7 +39,7 @@ type rendered struct {
 // sources, by revision.
 func (e *Executor) NewRenderer(s *environment.Scope, untrusted *driver.UntrustedSource,
 	trees func(ctx context.Context, revision string) (*source.Index, error)) *Renderer {
-	return &Renderer{executor: e, untrusted: untrusted, sources: e.sources(s, trees), last: map[string]rendered{}}
+	return &Renderer{executor: e, environment: s.Environment, untrusted: untrusted, sources: e.sources(s, trees), last: map[string]rendered{}}
 }
 
 // Materializes implements desired.Materializer.

@@ -53,6 +53,7 @@ var awaitedFor = map[expression.Cause]awaited{
 	expression.NotDeployed:           somethingElse,
 	expression.OutputRolledBack:      somethingElse,
 	expression.OutputRemoved:         somethingElse,
+	expression.OnHold:                somethingElse,
 	expression.NotPlanned:            somethingElse,
 }
 

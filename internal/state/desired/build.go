@@ -52,6 +52,10 @@ type Input struct {
 	Repaired []string
 	// Undelayed, if set, reports whether a Unit's external manifests are published without waiting for other Units; see delivery.go.
 	Undelayed func(unit string) bool
+	// Withheld, if set, reports whether a hold keeps the external manifests of a waiting Unit from being published.
+	Withheld func(unit string) bool
+	// Mentions, if set, reports whether the spec or the files of a Unit have a name as a whole word.
+	Mentions func(ctx context.Context, r Rendering, name string) bool
 	// FinishesDeletions is set if the caller also carries out deletions. A declaration for a Unit that is marked for deletion then
 	// waits until the Unit is gone. Otherwise it is an error.
 	FinishesDeletions bool

@@ -24,7 +24,10 @@ type delay struct {
 // resolveInOrder is resolveDue with the delays of external manifests.
 func (r *resolver) resolveInOrder(ctx context.Context) (outcomes, error) {
 	units, err := r.resolveDue(ctx)
-	if isPrediction := r.Predictions.Planned != nil || r.Predictions.Assumed != nil; isPrediction {
+	switch {
+	case err == nil && r.Predictions.Planned != nil:
+		return r.resolveWithRefusals(ctx, units)
+	case err != nil, r.Predictions.Assumed != nil:
 		return units, err
 	}
 	r.undelayed = units
@@ -34,12 +37,36 @@ func (r *resolver) resolveInOrder(ctx context.Context) (outcomes, error) {
 		if len(found) == 0 {
 			break
 		}
-		maps.Copy(r.delays, found)
-		r.before = maps.Clone(r.inputs)
-		r.markDue(slices.Collect(maps.Keys(found))...)
-		units, err = r.resolveDue(ctx)
+		units, err = r.resolveWith(ctx, found)
 	}
 	return units, err
+}
+
+// resolveWith adds delays, and resolves their Units and the dependents again.
+func (r *resolver) resolveWith(ctx context.Context, delays map[string]delay) (outcomes, error) {
+	maps.Copy(r.delays, delays)
+	r.before = maps.Clone(r.inputs)
+	r.markDue(slices.Collect(maps.Keys(delays))...)
+	return r.resolveDue(ctx)
+}
+
+// resolveWithRefusals returns the outcomes of a plan, in which no manifests wait, but the givers fail that a deployment would refuse. It
+// finds them with one build without predictions, whose result the plan's later builds take over.
+func (r *resolver) resolveWithRefusals(ctx context.Context, units outcomes) (outcomes, error) {
+	dropsObjects := func(name string) bool { return len(r.droppedObjects(name)) > 0 }
+	if r.delays != nil || !slices.ContainsFunc(r.order, dropsObjects) {
+		return units, nil
+	}
+	in := r.Input
+	in.Predictions, in.Dry = Predictions{Payloads: in.Predictions.Payloads}, false
+	deployment, err := newResolver(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	_, _ = deployment.resolveInOrder(ctx) // its errors may come from the values that only the plan has
+	maps.DeleteFunc(deployment.delays, func(_ string, d delay) bool { return d.err == nil })
+	r.delays = map[string]delay{}
+	return r.resolveWith(ctx, deployment.delays)
 }
 
 // findDelays returns the delays of the Units that are still resolved. It looks for moved objects only once no dependency delays a Unit.
@@ -53,6 +80,8 @@ func (r *resolver) findDelays(ctx context.Context) map[string]delay {
 	for _, name := range publishing {
 		if waits := order.undeployedDependencies(ctx, name); len(waits) > 0 {
 			found[name] = delay{waits: waits}
+		} else if r.Withheld != nil && r.Withheld(name) {
+			found[name] = delay{waits: []*expression.Unavailable{{Cause: expression.OnHold, Reference: &expression.Reference{}}}}
 		}
 	}
 	if len(found) > 0 {
@@ -125,7 +154,8 @@ func (o deliveryOrder) isDeployedFor(ctx context.Context, dependency, unit strin
 	if waitsUndeclared := o.inputs[dependency] == nil && o.State.Blocks[dependency] != ""; !ready || waitsUndeclared {
 		return false
 	}
-	if _, gives := o.movedObject(o.droppedObjects(dependency), unit, o.inputs[unit].out.unit.Unit); gives || !u.Reconciles() {
+	receiver := Transition{Before: DocumentIn(o.State, unit), After: o.inputs[unit].out.unit.Unit}
+	if slices.ContainsFunc(o.droppedObjects(dependency), receiver.adds) || !u.Reconciles() {
 		return true
 	}
 	_, err := o.evidence.Receipt(dependency) // the dependency's own status reports an invalid Receipt

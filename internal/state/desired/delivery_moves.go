@@ -36,55 +36,108 @@ func (o object) mayEqual(other object) bool {
 	return sameKind && sameNamespace && o.Name == other.Name
 }
 
-// droppedObjects returns the published objects that a Unit's new external manifests lack.
-func (r *resolver) droppedObjects(name string) []object {
-	current := r.State.Unit(name)
-	if current == nil || !current.DeliveredExternally() || !r.publishesManifests(name) {
+// String returns the kind and the name.
+func (o object) String() string { return o.Kind + " " + o.Name }
+
+// A Transition has a Unit's document before and after a change. Either may be nil.
+type Transition struct{ Before, After *resource.Unit }
+
+// MovedObject describes an object that leaves the external manifests of a giver and enters those of a receiver, or returns "".
+func MovedObject(giver, receiver Transition) string { return firstOf(giver.dropped(), receiver.adds) }
+
+// dropped returns the objects that leave the external manifests.
+func (r Transition) dropped() []object {
+	if r.Before == nil || r.After == nil || !r.Before.DeliveredExternally() || !r.After.DeliveredExternally() {
 		return nil
 	}
-	next := objectsOf(r.inputs[name].out.unit.Unit)
-	return slices.DeleteFunc(objectsOf(current.Unit), func(o object) bool { return slices.ContainsFunc(next, o.mayEqual) })
+	next := objectsOf(r.After)
+	return slices.DeleteFunc(objectsOf(r.Before), func(o object) bool { return slices.ContainsFunc(next, o.mayEqual) })
 }
 
-// movedObject returns one of some dropped objects that the next document of a receiver adds to its manifests.
-func (r *resolver) movedObject(dropped []object, receiver string, next *resource.Unit) (_ object, found bool) {
-	current := r.State.Unit(receiver)
-	for _, o := range dropped {
-		isPublished := current != nil && slices.Contains(objectsOf(current.Unit), o)
-		if !isPublished && slices.ContainsFunc(objectsOf(next), o.mayEqual) {
-			return o, true
-		}
+// adds reports whether an object enters the external manifests.
+func (r Transition) adds(o object) bool {
+	if r.After == nil || !r.After.DeliveredExternally() {
+		return false
 	}
-	return object{}, false
+	isPublished := r.Before != nil && slices.Contains(objectsOf(r.Before), o)
+	return !isPublished && slices.ContainsFunc(objectsOf(r.After), o.mayEqual)
 }
 
-// awaitReceiver returns the delay of a Unit that gives an object to a waiting Unit. It waits for the same event as that receiver.
+// firstOf describes the first object that matches, or returns "".
+func firstOf(objects []object, matches func(object) bool) string {
+	if i := slices.IndexFunc(objects, matches); i >= 0 {
+		return objects[i].String()
+	}
+	return ""
+}
+
+// DocumentIn returns the document of a Unit in a state, or nil.
+func DocumentIn(state *observed.State, name string) *resource.Unit {
+	if u := state.Unit(name); u != nil {
+		return u.Unit
+	}
+	return nil
+}
+
+// droppedObjects returns the published objects that a Unit's new external manifests lack.
+func (r *resolver) droppedObjects(name string) []object {
+	if !r.publishesManifests(name) {
+		return nil
+	}
+	return Transition{Before: DocumentIn(r.State, name), After: r.inputs[name].out.unit.Unit}.dropped()
+}
+
+// awaitReceiver returns the delay of a Unit that gives an object to a waiting Unit. It waits for the same event as that receiver, and fails
+// with a receiver that fails.
 func (o deliveryOrder) awaitReceiver(ctx context.Context, giver string) (_ delay, gives bool) {
 	dropped := o.droppedObjects(giver)
 	if len(dropped) == 0 {
 		return delay{}, false
 	}
+	refusal := func(message, fix string) delay {
+		return delay{err: o.inputs[giver].errorAt("/spec/source", message, fix), needsDocuments: true}
+	}
 	for _, name := range slices.Concat(slices.Sorted(maps.Keys(o.inputs)), o.State.Blocks.Units()) {
+		in := o.inputs[name]
 		next, isDraft := o.awaitedDocument(ctx, name)
-		if next == nil || !next.DeliveredExternally() {
+		moved, verb := firstOf(dropped, Transition{Before: DocumentIn(o.State, name), After: next}.adds), "moves"
+		if next == nil {
+			moved, verb = firstOf(dropped, func(x object) bool { return o.mayReceive(ctx, in, x) }), "may move"
+		}
+		if moved == "" {
 			continue
 		}
-		moved, found := o.movedObject(dropped, name, next)
-		if !found {
+		move := fmt.Sprintf("%s %s to %s", moved, verb, name)
+		switch deadlocks := o.awaitsDependentOf(name, giver, map[string]bool{}); {
+		case in != nil && in.refused != nil:
+			return refusal(fmt.Sprintf("%s, which fails: %v", move, in.refused), "correct that Unit first"), true
+		case deadlocks && next == nil: // it may only refer to the object, and lack nothing but its values
 			continue
-		}
-		move := fmt.Sprintf("%s %s moves to %s", moved.Kind, moved.Name, name)
-		if o.awaitsDependentOf(name, giver, map[string]bool{}) {
-			return delay{err: o.inputs[giver].errorAt("/spec/source", move+", which waits for the deployment of this Unit",
-				"keep the object here until "+name+" has published it, and remove it in a later commit"), needsDocuments: true}, true
+		case deadlocks:
+			return refusal(move+", which waits for the deployment of this Unit",
+				"keep the object here until "+name+" has published it, and remove it in a later commit"), true
 		}
 		wait := expression.Unavailable{Cause: expression.DependencyNotReady, Producer: name, Detail: move, Reference: &expression.Reference{}}
-		if in := o.inputs[name]; in != nil {
+		if in != nil {
 			wait.Cause, wait.Producer = in.waits[0].Cause, in.waits[0].Producer
 		}
 		return delay{waits: []*expression.Unavailable{&wait}, needsDocuments: isDraft}, true
 	}
 	return delay{}, false
+}
+
+// mayReceive reports whether an external Unit that waits or fails has the name of an object in its files. in may be nil.
+func (r *resolver) mayReceive(ctx context.Context, in *unitInput, o object) bool {
+	if in == nil || !in.isAuthoredAsExternal() || r.Mentions == nil {
+		return false
+	}
+	isStopped := in.blocked == "" && (len(in.waits) > 0 || in.refused != nil)
+	return isStopped && r.Mentions(ctx, Rendering{Unit: in.name, Kind: in.doc.Kind(), Spec: in.doc.Unit.Spec, Source: in.source}, o.Name)
+}
+
+// isAuthoredAsExternal reports whether the declaration is an authored Unit with external delivery.
+func (in *unitInput) isAuthoredAsExternal() bool {
+	return in.doc.Unit != nil && (&resource.Unit{Spec: in.doc.Unit.Spec}).DeliveredExternally()
 }
 
 // awaitedDocument returns the next document of a waiting Unit, or nil if it does not wait or its document is unknown. isDraft is set if the
@@ -104,7 +157,7 @@ func (r *resolver) awaitedDocument(ctx context.Context, name string) (_ *resourc
 
 // renderDraft renders an external Unit that waits for values, to learn the names of its objects. It returns nil if that fails.
 func (r *resolver) renderDraft(ctx context.Context, in *unitInput) *resource.Unit {
-	if in.doc.Unit == nil || !(&resource.Unit{Spec: in.doc.Unit.Spec}).DeliveredExternally() {
+	if !in.isAuthoredAsExternal() {
 		return nil
 	}
 	lookup := assumingLookup{r.lookup(in, nil), substitutes{r.State}}

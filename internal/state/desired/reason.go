@@ -89,6 +89,8 @@ func (r *resolver) hint(in *unitInput, wait *expression.Unavailable) string {
 		return fmt.Sprintf("Unit %q is being deleted", wait.Producer)
 	case producer != nil && producer.refusedReason == notRendered:
 		return fmt.Sprintf("Unit %q cannot be rendered", wait.Producer)
+	case r.delays[wait.Producer].err != nil:
+		return fmt.Sprintf("Unit %q cannot give up an object yet", wait.Producer)
 	case producer != nil && producer.refused != nil:
 		return fmt.Sprintf("Unit %q reads a value that cannot be stored", wait.Producer)
 	case r.waitsFor(wait.Producer, in.name, map[string]bool{}): // any other wait ends without a correction

@@ -22,7 +22,7 @@ type resolver struct {
 	inputs   map[string]*unitInput // by Unit name
 	before   map[string]*unitInput // the inputs of the previous build, until resolveDue returns
 	evidence *observed.Evidence
-	// delays are those of this build, and undelayed has the outcomes without them. Both are nil in a prediction.
+	// delays are those of this build, and undelayed has the outcomes without them. A plan has only the delays with errors.
 	delays    map[string]delay
 	undelayed outcomes
 }
@@ -99,6 +99,9 @@ func (r *resolver) resume(previous *resolver, touched []string) {
 	r.inputs = maps.Clone(previous.inputs)
 	r.markDue(touched...)
 	r.markDue(slices.Collect(maps.Keys(previous.delays))...)
+	if r.Predictions.Planned != nil {
+		r.delays = previous.delays
+	}
 	for _, name := range slices.Concat(touched, r.Predictions.Changed) {
 		r.markDue(r.readers[name]...)
 	}
