@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Lock explains why a Unit's change cannot be published now. A run takes a lease on a Unit while its driver works, and the
@@ -80,7 +81,7 @@ func (p *publication) admittedEdits(ctx context.Context, view *environment.View,
 func (p *publication) isLocked(name string) bool { return p.locked[name].Outcome != "" }
 
 // lockDependents locks the changes of the transitive dependents of the locked Units. A dependent that was published alone would
-// be deployed before the change that it needs.
+// be deployed before the change that it needs. A Unit that gives an object to a locked one counts too, or its controller would prune it.
 func (p *publication) lockDependents(view *environment.View, c *desired.Candidate) error {
 	if len(p.locked) == 0 {
 		return nil
@@ -92,15 +93,37 @@ func (p *publication) lockDependents(view *environment.View, c *desired.Candidat
 	next := after.State
 	order := workset.Set{State: next, Documents: p.applier.Documents()}.Schedule()
 	edited := editedUnits(c.Edits())
-	for name, dependency := range order.Behind(p.isLocked) {
-		_, changes := slices.BinarySearch(edited, name)
-		u := next.Unit(name)
-		stays := u != nil && u.Metadata.Deletion == nil
-		if changes && name != dependency && stays && p.locked[name].Pruning == nil {
-			p.locked[name] = p.locked[dependency].behind(dependency)
+	for {
+		for name, dependency := range order.Behind(p.isLocked) {
+			_, changes := slices.BinarySearch(edited, name)
+			u := next.Unit(name)
+			stays := u != nil && u.Metadata.Deletion == nil
+			if changes && name != dependency && stays && p.locked[name].Pruning == nil {
+				p.locked[name] = p.locked[dependency].behind(dependency)
+			}
+		}
+		unlocked := slices.DeleteFunc(slices.Clone(edited), p.isLocked)
+		giver, receiver := findMove(view.State, next, unlocked, slices.Sorted(maps.Keys(p.locked)))
+		if giver == "" {
+			return nil
+		}
+		p.locked[giver] = p.locked[receiver].behind(receiver)
+	}
+}
+
+// findMove returns one of the givers and one of the receivers between whose external manifests an object moves, or two empty names.
+func findMove(before, after *observed.State, givers, receivers []string) (giver, receiver string) {
+	of := func(name string) desired.Transition {
+		return desired.Transition{Before: desired.DocumentIn(before, name), After: desired.DocumentIn(after, name)}
+	}
+	for _, giver := range givers {
+		for _, receiver := range receivers {
+			if desired.MovedObject(of(giver), of(receiver)) != "" {
+				return giver, receiver
+			}
 		}
 	}
-	return nil
+	return "", ""
 }
 
 // behind returns the Lock of a dependent of the locked Unit.
