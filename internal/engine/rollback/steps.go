@@ -111,6 +111,9 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d dra
 	if err := op.checkStates(ctx, d.builder); err != nil {
 		return d, err
 	}
+	if err := d.builder.checkMovedObjects(); err != nil {
+		return d, err
+	}
 	if d.change, err = d.builder.Change(); err != nil {
 		return d, err
 	}
