@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // UnpromotedSettings returns the advice to run promote --settings, if that would change Units with the documents at revision. If waiting
@@ -70,8 +71,13 @@ func (p *promotion) changedUnits(ctx context.Context, view *environment.View) ([
 	if err != nil {
 		return nil, err
 	}
+	// This build delays no external manifests, so the pending release of those and of their dependents would look like an edit.
+	delayed := slices.DeleteFunc(view.State.Blocks.Units(), func(name string) bool {
+		return candidate.Unit(name) == nil || !candidate.Unit(name).DeliveredExternally()
+	})
+	delayed = append(delayed, selection.OfState(view.State).Deployment(delayed)...)
 	units := slices.DeleteFunc(p.content.release.Names(), func(name string) bool {
-		stillWaits := candidate.Unit(name) == nil && view.State.Blocks[name] != ""
+		stillWaits := view.State.Blocks[name] != "" && (candidate.Unit(name) == nil || slices.Contains(delayed, name))
 		return stillWaits || p.applier.LeavesOut(name) || !in.changes(ctx, candidate, name)
 	})
 	if len(units) == 0 {
