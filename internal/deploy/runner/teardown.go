@@ -91,7 +91,10 @@ func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr er
 	}
 	if result.Outcome == report.Failed && ctx.Err() == nil && !needsStateRecovery(driverErr) {
 		result.Err += "\n" + t.teardownAdvice()
-		result.Remedies = append(result.Remedies, t.remedy(remedy.StopManaging), t.remedy(remedy.ConfirmTeardown))
+		if !t.Unit.DeliveredExternally() {
+			result.Remedies = append(result.Remedies, t.remedy(remedy.StopManaging))
+		}
+		result.Remedies = append(result.Remedies, t.remedy(remedy.ConfirmTeardown))
 		result.IgnoresFixes = t.ignoresFixes()
 	}
 }

@@ -132,8 +132,10 @@ func (t Task) teardownAdvice() string {
 	for _, cancel := range teardown.CancelRemedy(t.view.State, t.Unit.Name) {
 		lines = append(lines, "To keep the Unit, restore its document and run: "+cancel.Command())
 	}
-	lines = append(lines, "To stop managing its resources: "+t.remedy(remedy.StopManaging).Command(),
-		"After removing them manually: "+t.remedy(remedy.ConfirmTeardown).Command())
+	if !t.Unit.DeliveredExternally() { // its controller would prune the objects
+		lines = append(lines, "To stop managing its resources: "+t.remedy(remedy.StopManaging).Command())
+	}
+	lines = append(lines, "After removing them manually: "+t.remedy(remedy.ConfirmTeardown).Command())
 	converge := t.remedy(remedy.Converge).Command()
 	if t.ignoresFixes() {
 		return strings.Join(lines, "\n")
