@@ -147,9 +147,6 @@ func (u UnitResult) Unauthored() string {
 	if u.Withdrawn() {
 		return notice + ": " + u.DeleteWith.Command() + "; or " + KeepInForm
 	}
-	if u.Prunable {
-		return notice + ": " + u.DeleteWith.Command()
-	}
 	return notice + " (add " + remedy.KeepResourcesFlag + " to keep its resources): " + u.DeleteWith.Command()
 }
 

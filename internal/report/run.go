@@ -78,8 +78,6 @@ type UnitResult struct {
 	Details []Note
 	// DeleteWith deletes the Unit, if its document was removed. Otherwise it is nil.
 	DeleteWith *remedy.Remedy
-	// Prunable is set if DeleteWith removes manifests that another controller follows, so that keeping the resources may be refused.
-	Prunable bool
 	// Template names the StackTemplate and its abbreviated digest, such as "service@1f7829d19124", for a Unit of a Stack.
 	Template string
 	// Release names the release that the Unit deploys. It is set only in the Action, and after a deployment only if the release is new.

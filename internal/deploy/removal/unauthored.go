@@ -27,15 +27,11 @@ import (
 // because the next apply of the partition deletes them.
 // The command keeps the resources if it would delete an existing Unit that gitopsctr has never deployed.
 func MarkUnauthored(results []report.UnitResult, state *observed.State, environment string, isAuthored func(unit string) bool) {
-	keeps, prunable := map[Target]bool{}, map[Target]bool{}
+	keeps := map[Target]bool{}
 	for _, name := range state.Names() {
 		if review.Unadopted(state, name) {
 			root, _ := Unauthored(state, name, isAuthored)
 			keeps[root] = true
-		}
-		if u := state.Unit(name); u != nil && u.DeliveredExternally() {
-			root, _ := Unauthored(state, name, isAuthored)
-			prunable[root] = true
 		}
 	}
 	for i := range results {
@@ -44,7 +40,6 @@ func MarkUnauthored(results []report.UnitResult, state *observed.State, environm
 			continue
 		}
 		results[i].DeleteWith = root.Deletion(environment, remedy.Delete)
-		results[i].Prunable = prunable[root]
 		if keeps[root] {
 			results[i].DeleteWith = root.Deletion(environment, remedy.StopManaging)
 		}

@@ -164,7 +164,7 @@ func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, st
 	r.Position = final.Position
 	r.Document = final.Document
 	r.SourceDir = final.SourceDir
-	r.DeleteWith, r.Prunable = final.DeleteWith, final.Prunable
+	r.DeleteWith = final.DeleteWith
 	if r.Is(report.Unconfirmed) {
 		r.Reason = reason.Unconfirmed.List()
 		r.Err = ""

@@ -143,7 +143,6 @@ type jsonUnit struct {
 	LastFailure    *report.Failure    `json:"lastFailure,omitempty"`
 	Tool           string             `json:"tool,omitempty"`
 	DeleteWith     *remedy.Remedy     `json:"deleteWith,omitempty"`
-	Prunable       bool               `json:"prunable,omitempty"`
 	NeededApproval string             `json:"neededApproval,omitempty"`
 	Template       string             `json:"template,omitempty"`
 	Flags          []report.Flag      `json:"flags,omitzero"`
@@ -178,7 +177,6 @@ func jsonUnitOf(u report.UnitResult) jsonUnit {
 		Tool:           u.Tool,
 		LastFailure:    u.LastFailure,
 		DeleteWith:     u.DeleteWith,
-		Prunable:       u.Prunable,
 		NeededApproval: u.NeededApproval,
 		Template:       u.Template,
 		Details:        jsonNotesOf(u.Details),

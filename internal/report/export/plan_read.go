@@ -93,6 +93,6 @@ func (u jsonUnit) result() (report.UnitResult, error) {
 	return report.UnitResult{
 		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome, Reason: u.Reason, PlanText: u.Plan, Err: u.Error, Tool: u.Tool,
 		Producers: u.Producers, Position: u.Position, DeleteWith: u.DeleteWith, Template: u.Template, Changes: c, Forecast: u.Forecast,
-		NeededApproval: u.NeededApproval, Prunable: u.Prunable,
+		NeededApproval: u.NeededApproval,
 	}, nil
 }

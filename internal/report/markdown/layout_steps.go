@@ -363,8 +363,7 @@ func (l layout) deletionSteps() (steps []string) {
 
 // keepingStep offers to keep the resources of the removed Units and Stacks, with the first that would be destroyed as the example.
 func (l layout) keepingStep(removed []report.UnitResult) []string {
-	cannotKeep := func(u report.UnitResult) bool { return u.DeleteWith.Operation != remedy.Delete || u.Prunable }
-	destroyed := slices.DeleteFunc(slices.Clone(removed), cannotKeep)
+	destroyed := slices.DeleteFunc(slices.Clone(removed), func(u report.UnitResult) bool { return u.DeleteWith.Operation != remedy.Delete })
 	if len(destroyed) == 0 {
 		return nil
 	}

@@ -98,18 +98,3 @@ func TestAHoldStopsDelayedManifests(t *testing.T) {
 		}},
 	}.Run(t)
 }
-
-func TestKeepingResourcesIsNotOfferedForExternalManifests(t *testing.T) {
-	enginetest.Table{
-		Steps: orderSteps(),
-		Given: "unit dev/migrate; manifests dev/web; release web v1+worker; deploy dev; remove dev/web; push",
-		Rows: []enginetest.Row{{
-			Name: "a log", Succeeds: convergeDev, Then: "prints delete unit; omits keep",
-		}, {
-			Name: "a page", Succeeds: "job", Then: "prints delete unit; omits keep",
-		}, {
-			Name: "beside another removed Unit", Given: "unit dev/net; remove dev/migrate; push",
-			Succeeds: "job", Then: "prints To keep the resources of `migrate`; omits The others can be kept",
-		}},
-	}.Run(t)
-}
