@@ -123,7 +123,7 @@ func (d Deployed) runsWhole(e Edit) bool {
 
 // hasGained reports whether the Unit has gained all new lines of an edit since its fork point, as it has if the edit is its merged hotfix.
 func (d Deployed) hasGained(e Edit, fork *gitstate.Snapshot) bool {
-	lines := func(commit *gitstate.Snapshot) []string { return identities(splitLines(read(commit, e.File))) }
+	lines := func(commit *gitstate.Snapshot) []string { return newText(read(commit, e.File)).keys }
 	added, gained := removed(lines(e.after), lines(e.before)), removed(lines(d.commit), lines(fork))
 	return len(added) > 0 && len(removed(added, gained)) == 0
 }

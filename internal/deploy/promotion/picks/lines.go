@@ -1,6 +1,7 @@
 package picks
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -16,6 +17,7 @@ var (
 	noSetting   = regexp.MustCompile(`^\s*(#|//|$)|^\s*"?(sops_)?(mac"?\s*[:=]\s*"?ENC\[|lastmodified\b)`)
 	settingName = regexp.MustCompile(`^[\s-]*"?(?:[\w-]+\.)*([\w-]+)"?\s*[:={]`)
 	word        = regexp.MustCompile(`[\w-]+`)
+	heredoc     = regexp.MustCompile(`=.*<<-?(\w+)$`)
 )
 
 // blockSeparator precedes each line in an identity.
@@ -28,14 +30,24 @@ func splitLines(text string) (lines []string) {
 	return lines
 }
 
-// identities returns a key for each line that includes the lines which enclose it by indentation. So equal lines in different blocks differ.
+// identities returns a key for each line that includes the lines which enclose it, by indentation or as a heredoc. So equal lines in
+// different blocks differ.
 func identities(lines []string) (keys []string) {
 	type block struct {
 		indent int
 		key    string
 	}
 	open := []block{{indent: -1}}
+	heredocEnd := ""
 	for _, line := range lines {
+		line = strings.TrimSuffix(line, "\r")
+		if heredocEnd != "" {
+			keys = append(keys, open[len(open)-1].key+blockSeparator+line)
+			if strings.TrimSpace(line) == heredocEnd {
+				heredocEnd = ""
+			}
+			continue
+		}
 		if noSetting.MatchString(line) {
 			keys = append(keys, line)
 			continue
@@ -48,8 +60,22 @@ func identities(lines []string) (keys []string) {
 		open = slices.DeleteFunc(open, func(b block) bool { return b.indent >= indent })
 		key := open[len(open)-1].key + blockSeparator + alignment.ReplaceAllString(line, "$1 = ")
 		open, keys = append(open, block{indent, key}), append(keys, key)
+		if match := heredoc.FindStringSubmatch(line); match != nil {
+			heredocEnd = match[1]
+		}
 	}
 	return keys
+}
+
+// settingsOf returns some identities without those of comments and empty lines.
+func settingsOf(keys []string) []string {
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !strings.HasPrefix(key, blockSeparator) })
+}
+
+// withoutValue returns the part of an identity that names a setting and its place. That is all of it if the line has no name.
+func withoutValue(key string) string {
+	line := strings.LastIndex(key, blockSeparator) + 1
+	return key[:line] + cmp.Or(settingName.FindString(key[line:]), key[line:])
 }
 
 // difference returns how much more often each item is in after than in before. It omits those that are equally frequent.
@@ -77,9 +103,7 @@ func removed(before, after []string) (items []string) {
 
 // onlyAdds reports whether a text still has every setting of an earlier one.
 func onlyAdds(before, after string) bool {
-	settings := func(text string) []string {
-		return identities(slices.DeleteFunc(splitLines(text), noSetting.MatchString))
-	}
+	settings := func(text string) []string { return settingsOf(newText(text).keys) }
 	return len(removed(settings(before), settings(after))) == 0
 }
 

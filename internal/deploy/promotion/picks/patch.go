@@ -15,7 +15,11 @@ func patch(current, before, after string) (patched string, applies bool) {
 	inOursOfOld, inOursOfNext := old.positionsIn(ours), next.positionsIn(ours)
 	var result text
 	copied := 0 // the number of our lines that were copied or removed
+	ambiguous := old.ambiguousBlocks(ours)
 	for _, h := range hunks(old, next) {
+		if old.isInAny(h.old, ambiguous) || next.isInAny(h.next, ambiguous) {
+			return "", false
+		}
 		kept := h.old.positions(inOursOfOld)
 		hasAdded := len(h.next.positions(inOursOfNext)) == h.next.size()
 		if hasAdded && len(kept) == 0 && (h.next.size() > 0 || !ours.setsAny(old, h.old)) {
@@ -34,7 +38,25 @@ func patch(current, before, after string) (patched string, applies bool) {
 	}
 	result = result.plus(ours, span{copied, len(ours.lines)})
 	staysInItsBlocks := slices.Equal(result.keys, identities(result.lines))
-	return strings.Join(result.lines, "\n") + "\n", staysInItsBlocks
+	if !staysInItsBlocks || addsOtherSetting(ours, result, old, next) {
+		return "", false
+	}
+	if isJSON(current) {
+		patched = withCommas(result.lines)
+		return patched, isJSON(patched)
+	}
+	return strings.Join(result.lines, "\n") + "\n", true
+}
+
+// addsOtherSetting reports whether the result of a patch repeats a setting, or has gained one that the edit from old to next has only moved.
+func addsOtherSetting(ours, result, old, next text) bool {
+	added, surplus := difference(old.allNames(), next.allNames()), difference(next.allNames(), result.allNames())
+	for name, gained := range difference(ours.allNames(), result.allNames()) {
+		if gained > 0 && (gained > added[name] || surplus[name] > 0) {
+			return true
+		}
+	}
+	return false
 }
 
 // A text has the lines of a file, with their identities.
@@ -42,6 +64,9 @@ type text struct{ lines, keys []string }
 
 func newText(content string) text {
 	lines := splitLines(content)
+	if isJSON(content) {
+		lines = withoutCommas(lines)
+	}
 	return text{lines, identities(lines)}
 }
 
@@ -50,18 +75,38 @@ func (t text) plus(other text, s span) text {
 	return text{slices.Concat(t.lines, other.lines[s.start:s.end]), slices.Concat(t.keys, other.keys[s.start:s.end])}
 }
 
+// names returns the identities of the settings in some lines, without their values.
+func (t text) names(s span) (names []string) {
+	for _, key := range settingsOf(t.keys[s.start:s.end]) {
+		names = append(names, withoutValue(key))
+	}
+	return names
+}
+
+func (t text) allNames() []string { return t.names(span{0, len(t.keys)}) }
+
 // setsAny reports whether the text has a setting with the name and the place of one in some lines of another text.
 func (t text) setsAny(other text, s span) bool {
-	withoutValue := func(key string) string {
-		line := strings.LastIndex(key, blockSeparator) + 1
-		if name := settingName.FindString(key[line:]); name != "" {
-			return key[:line] + name
+	ours := t.allNames()
+	return slices.ContainsFunc(other.names(s), func(name string) bool { return slices.Contains(ours, name) })
+}
+
+// ambiguousBlocks returns the identities that several lines have, and that another text has more or less often. Such lines open the items of a
+// list, and nothing tells which of those the other text has.
+func (t text) ambiguousBlocks(other text) (keys []string) {
+	counts := difference(nil, settingsOf(t.keys))
+	for key := range difference(t.keys, other.keys) {
+		if counts[key] > 1 {
+			keys = append(keys, key)
 		}
-		return ""
 	}
-	return slices.ContainsFunc(other.keys[s.start:s.end], func(theirs string) bool {
-		name := withoutValue(theirs)
-		return name != "" && slices.ContainsFunc(t.keys, func(ours string) bool { return withoutValue(ours) == name })
+	return keys
+}
+
+// isInAny reports whether one of some blocks encloses one of some lines.
+func (t text) isInAny(s span, blocks []string) bool {
+	return slices.ContainsFunc(t.keys[s.start:s.end], func(key string) bool {
+		return slices.ContainsFunc(blocks, func(block string) bool { return strings.HasPrefix(key, block+blockSeparator) })
 	})
 }
 
