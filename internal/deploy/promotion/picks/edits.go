@@ -52,6 +52,12 @@ func (e Edit) OnlyAdds() bool {
 	return e.after.BlobID(e.File) != "" && onlyAdds(read(e.before, e.File), read(e.after, e.File))
 }
 
+// sensitiveNames returns the names that tie the edit to unreleased code which mentions them.
+func (e Edit) sensitiveNames() []string {
+	before, after := read(e.before, e.File), read(e.after, e.File)
+	return append(removedNames(before, after), newUses(e.File, before, after)...)
+}
+
 // Edits returns the edits of some sorted files, oldest first.
 func (b Branch) Edits(ctx context.Context, files []string) ([]Edit, error) {
 	code := b.unreleasedCode()
@@ -70,7 +76,7 @@ func (b Branch) Edits(ctx context.Context, files []string) ([]Edit, error) {
 					return nil, err
 				}
 				if e.BelongsTo = together; !e.Waits() {
-					if e.BelongsTo, err = mentioning(removedNames(read(e.before, file), read(e.after, file)), mentions); err != nil {
+					if e.BelongsTo, err = mentioning(e.sensitiveNames(), mentions); err != nil {
 						return nil, err
 					}
 				}
@@ -132,7 +138,8 @@ func changedIn(commits []gitstate.LogEntry, files []string) []string {
 	})
 }
 
-// mentions returns, by word, those of some files that have the word in a line which differs between Code and Head.
+// mentions returns, by word, those of some files that have the word in a line which differs between Code and Head. New variables
+// and outputs are words too.
 func (b Branch) mentions(ctx context.Context, files []string) (map[string][]string, error) {
 	code, err := b.Store.SourceSnapshot(ctx, b.Code)
 	if err != nil {
@@ -144,7 +151,8 @@ func (b Branch) mentions(ctx context.Context, files []string) (map[string][]stri
 	}
 	byWord := map[string][]string{}
 	for _, file := range files {
-		for _, word := range changedWords(read(code, file), read(head, file)) {
+		before, after := read(code, file), read(head, file)
+		for _, word := range append(changedWords(before, after), newDeclarations(file, before, after)...) {
 			byWord[word] = append(byWord[word], file)
 		}
 	}

@@ -59,6 +59,25 @@ func TestPatch(t *testing.T) {
 	}
 }
 
+func TestUseOfANewPartOfAModule(t *testing.T) {
+	t.Parallel()
+	const before = `module "m" {|  size = 1|}`
+	declared := newDeclarations("m/main.tf", file(`variable "size" {}`), file(`variable "size" { default = 1 }|variable "q" {}|output "url" {}`))
+	for _, c := range []struct{ name, path, after, want string }{
+		{"a new argument", "main.tf", `module "m" {|  size = 1|  q    = 1|}`, "variable q"},
+		{"a new output", "main.tf", before + `|locals { a = module.m[0].url }`, "output url"},
+		{"a released argument", "main.tf", before + `|module "n" {|  size = 2|}`, ""},
+		{"a field of an argument", "main.tf", `module "m" {|  size = {|    q = 1|  }|}`, ""},
+		{"an argument of a resource", "main.tf", before + `|resource "a" "b" {|  q = 1|}`, ""},
+		{"a var file", "prod.tfvars", `module "m" {|  q = 1|}`, ""},
+	} {
+		got := slices.DeleteFunc(newUses(c.path, file(before), file(c.after)), func(part string) bool { return !slices.Contains(declared, part) })
+		if strings.Join(got, ", ") != c.want {
+			t.Errorf("%s: want %q, got %q", c.name, c.want, got)
+		}
+	}
+}
+
 func TestKindOfEdit(t *testing.T) {
 	t.Parallel()
 	const sops = `|sops:|  lastmodified: "TIME"|  mac: ENC[AES256_GCM,data:TIME]`
