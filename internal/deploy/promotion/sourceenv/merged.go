@@ -68,13 +68,14 @@ func (r Reader) Unmerged(ctx context.Context, c Content, head string) (string, e
 	if err != nil {
 		return "", err
 	}
-	if files, err = r.withoutPicked(ctx, files, base, c.Commit, cmp.Or(c.mainline, head)); err != nil || len(files) == 0 {
+	mainline := cmp.Or(c.mainline, head)
+	if files, err = r.withoutPicked(ctx, files, base, c.Commit, mainline); err != nil || len(files) == 0 {
 		return "", err
 	}
 	if files, err = r.unmergedFiles(ctx, files, base, c.Commit, head); err != nil || len(files) == 0 {
 		return "", err
 	}
-	commits, err := r.Commits(ctx, c.Commit, files, base)
+	commits, err := r.commitsWithoutPicked(ctx, files, base, c.Commit, mainline)
 	return cmp.Or(commits, report.Abbreviate(c.Commit)), err
 }
 

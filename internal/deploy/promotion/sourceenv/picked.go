@@ -71,3 +71,16 @@ func (r Reader) withoutPicked(ctx context.Context, files []string, base, branch,
 	})
 	return slices.DeleteFunc(slices.Clone(files), func(file string) bool { return picked[file] && !others[file] }), err
 }
+
+// commitsWithoutPicked lists the commits since base in which a branch changes some sorted files, except picks from the history of head.
+func (r Reader) commitsWithoutPicked(ctx context.Context, files []string, base, branch, head string) (string, error) {
+	var found commitList
+	err := r.Store.Changes(ctx, branch, files, []string{base}, func(c gitstate.LogEntry) (bool, error) {
+		merged, err := r.isPickedFrom(ctx, c, head)
+		if !merged {
+			found.add(c)
+		}
+		return !found.full(), err
+	})
+	return found.text(), err
+}
