@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -32,11 +33,18 @@ func (op *Operation) explainOldHotfix(ctx context.Context, r Request, cause erro
 	}
 	for _, name := range slices.Concat(selected, all) {
 		origin, _ := view.Origins().Of(name) // an invalid record names no commit
-		if commit := cmp.Or(origin.Files, origin.Document); commit != "" {
-			return report.Explain("the hotfix `%s` has no documents of `%s`: start its branch from commit `%s`, from which `%s` runs `%s`",
-				r.SpecificationRevision, r.To, report.Abbreviate(commit), r.To, name).
-				Advising("to move the fix there, use `git cherry-pick`").Err()
+		commit := cmp.Or(origin.Files, origin.Document)
+		if commit == "" {
+			continue
 		}
+		start := report.Explain("the hotfix `%s` has no documents of `%s`: start its branch from commit `%s`, from which `%s` runs `%s`",
+			r.SpecificationRevision, r.To, report.Abbreviate(commit), r.To, name)
+		file := view.Configuration.File
+		if code, err := op.Environments.Store.SourceSnapshot(ctx, commit); err == nil && code.BlobID(file) == "" && origin.Document != "" {
+			return start.Advising("that code is older than `%s`, so also commit its documents to the branch: `git checkout %s -- %s`",
+				r.To, report.Abbreviate(origin.Document), path.Dir(file)).Err()
+		}
+		return start.Advising("to move the fix there, use `git cherry-pick`").Err()
 	}
 	return cause
 }

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"errors"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
@@ -11,13 +12,16 @@ import (
 
 var hotfixStart = regexp.MustCompile(`hotfix +start from commit\s+(\w{40})`)
 
-// pickSteps adds two steps. "from-pick BRANCH" starts a branch at the commit that status shows for a hotfix of app. "vars TEXT" writes the var
-// file of prod.
+var copyOfDocuments = regexp.MustCompile(`git checkout (\w+) -- ([\w/]+)`)
+
+// pickSteps adds some steps. "branch-at-pick BRANCH" starts a branch at the commit that status has just shown for a hotfix, and "from-pick
+// BRANCH" does so for app in prod. "vars TEXT" writes the var file of prod.
+// "copy-documents" does what the printed git checkout does, which must name main.
 func pickSteps() map[string]enginetest.Step {
 	steps := adviceSteps()
 	steps["vars"] = enginetest.Macro("write modules/app/prod.tfvars $1")
-	steps["from-pick"] = func(w *enginetest.World, branch string) {
-		w.Do("status -e prod --service app")
+	steps["from-pick"] = enginetest.Macro("status -e prod --service app; branch-at-pick $1")
+	steps["branch-at-pick"] = func(w *enginetest.World, branch string) {
 		match := hotfixStart.FindStringSubmatch(w.Output())
 		if match == nil {
 			w.Check(errors.New("status shows no commit for a hotfix"))
@@ -25,6 +29,18 @@ func pickSteps() map[string]enginetest.Step {
 		}
 		w.Remote.SetBranch(branch, match[1])
 		w.Do("checkout " + branch)
+	}
+	steps["copy-documents"] = func(w *enginetest.World, _ string) {
+		match := copyOfDocuments.FindStringSubmatch(w.Output())
+		if match == nil || !strings.HasPrefix(w.Revision("main"), match[1]) {
+			w.Check(errors.New("no command copies the documents of main"))
+			return
+		}
+		for file, text := range w.At("main").Files {
+			if strings.HasPrefix(file, match[2]+"/") {
+				w.Write(file, text)
+			}
+		}
 	}
 	return steps
 }
@@ -107,6 +123,15 @@ func TestSettingWhileTheSourceIsAhead(t *testing.T) {
 			Succeeds: settingsAll,
 			Then:     settingsAll + "; live prod/app v1 linked=v1 shared=v1 size=2 zone=a",
 		}, {
+			Name: "a root of its own passes an argument that only the unreleased module has",
+			Given: `write modules/own/call.tf module "shared" {\n  source = "../shared"\n}; release own v1; copy modules/app/main.tf modules/own/main.tf
+				set prod/app spec.source {path: modules/own}; set prod/app spec.terraform.varFiles []; deploy dev; ` + releaseAll + `
+				write modules/shared/queue.tf variable "queue" {}; deploy dev
+				write modules/own/call.tf module "shared" {\n  source = "../shared"\n  queue = 1\n}; commit Queue; push`,
+			Refuses: settingsAll,
+			Says:    `the edit of modules/own/call.tf waits, because it may depend on unreleased changes to modules/shared/queue.tf:…"Queue"`,
+			Allows:  "release own v2; push; " + settingsAll + "; live prod/app v2; from-pick fix; show fix:modules/own/call.tf; omits queue",
+		}, {
 			Name:    "a later edit changes that variable",
 			Given:   withFeature + `vars zone = "b"\nqueue = "other"\n; commit Both; push`,
 			Refuses: settingsAll,
@@ -117,7 +142,8 @@ func TestSettingWhileTheSourceIsAhead(t *testing.T) {
 			Given:   pickedZone + "checkout old v1; release app fixed; finish",
 			Refuses: "promote -e prod --hotfix old --yes",
 			Says:    "did not start from the version that prod runs",
-			Allows: "from-pick fix; zone prod/app h; finish; " + releaseAll + " --hotfix fix; " + runsOldCode + "h; " + settingsAll + "; ran none; " +
+			Allows: "from-pick fix; zone prod/app h; finish; " + releaseAll + " --hotfix fix; prints UNMERGED; omits ¶UNMERGED…Move; " + runsOldCode + "h; " +
+				settingsAll + "; ran none; " +
 				"zone prod/app c; push; ! " + settingsAll + "; prints did not start from the version",
 		}, {
 			Name:   "it approves no hotfix of the code, and keeps one",
@@ -183,6 +209,13 @@ func TestReleaseWhileTheBranchIsAhead(t *testing.T) {
 			Then: "omits UNMERGED; live eu/app v1 linked=v1 shared=v1 zone=e; zone eu/app f; push; " + releaseAll + `
 				promote -e eu --converge --yes; omits DROPS; live eu/app v1 linked=v1 shared=v2 zone=e
 				promote -e eu --settings --converge --yes; live eu/app v1 linked=v1 shared=v2 zone=f`,
+		}, {
+			Name:    "a hotfix of a new environment needs its documents, which are newer than its code",
+			Given:   addEU + "; promote -e eu --converge --yes; status -e eu --service app; branch-at-pick fix; zone eu/app h; finish",
+			Refuses: "promote -e eu --hotfix fix --converge --yes",
+			Says:    "has no documents of eu",
+			Allows: "! promote -e eu --hotfix fix --yes; checkout fix; copy-documents; finish; promote -e eu --hotfix fix --converge --yes; " +
+				"live eu/app v1 linked=v1 shared=v1 zone=h",
 		}},
 	}.Run(t)
 }
