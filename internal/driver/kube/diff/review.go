@@ -43,9 +43,16 @@ func Proposal(changes []Change, declared ...manifest.Key) (driver.Proposal, erro
 	return p, nil
 }
 
+// otherWayToStay pairs the actions that leave an object as it is. A plan has the one or the other, depending on whether the object's new
+// Unit has taken it over yet, so a review of either allows both.
+var otherWayToStay = map[Action]Action{Move: Forget, Forget: Move}
+
 // reviewForm returns the change as reviews compare it, and its resulting object for the plan's JSON.
 func (c Change) reviewForm() (r changeset.Resource, public *document.Node, err error) {
 	r = changeset.Resource{Address: c.String(), Action: changeset.Action(c.Action), Incidental: c.Incidental && c.Action == Import}
+	if other, stays := otherWayToStay[c.Action]; stays {
+		r.Predicted = &changeset.Resource{Address: r.Address, Action: changeset.Action(other)}
+	}
 	if c.Action == Move { // it sets no value, and the new Unit may change the live object before this Unit runs
 		_, public, err = c.normalize(c.After, c.unknown)
 		return r, public, err
