@@ -54,7 +54,7 @@ func (d *Delivery) begin(ctx context.Context, step string, set *changeSet) error
 	if err := d.review(ctx, changes); err != nil {
 		return err
 	}
-	d.waiter.watcher = d.newWatcher()
+	d.waiter.watcher = d.newWatcher(set.restorations)
 	if len(changes) == 0 && !slices.ContainsFunc(set.writes, func(w *write) bool { return w.needed }) {
 		return nil
 	}

@@ -115,7 +115,7 @@ func (d *Delivery) release(ctx context.Context, set *changeSet) error {
 	if err := d.awaitConditions(ctx, set, false); err != nil {
 		return err
 	}
-	if err := d.awaitWorkloads(ctx); err != nil {
+	if err := d.awaitWorkloads(ctx, set.restorations); err != nil {
 		return err
 	}
 	if err := d.pruner.removeAll(ctx, set.removals); err != nil {

@@ -14,8 +14,8 @@ import (
 )
 
 // This file serves the rollback of a move that only this Unit has deployed. The object's old Unit, its heir, is then up to date and does
-// not run. So this Unit applies the heir's manifest of the object, with the heir's field manager. It runs no hook of the heir, and
-// writes none of its other objects.
+// not run. So this Unit applies the heir's manifest of the object, with the heir's field manager, and waits for it as the heir would. It
+// runs no hook of the heir, and writes none of its other objects.
 
 // A restoration is the write of another Unit's object, with an applier that acts as that Unit.
 type restoration struct {

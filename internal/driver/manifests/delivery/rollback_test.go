@@ -73,6 +73,17 @@ func TestRollbackRestoresAnObjectOfAnIdleUnit(t *testing.T) {
 	}
 	hooked := left(idle(configMap(hook("a", "pre-upgrade", ""))))
 	hooked.chart = true
+	// stuck is the row in which the restored object is a workload that never gets ready. settings are those of "db".
+	stuck := func(settings, fails string) row {
+		workload := func(replicas string) string {
+			return object("apps/v1", "Deployment", "web", "spec: {replicas: "+replicas+"}, status: {conditions: [{type: Available, status: 'True'}]}")
+		}
+		return row{deployed: app + workload("0"), next: app, plan: "update Deployment web", writes: "patch Deployment web; apply Deployment web", fails: fails,
+			given: idle(workload("1"), func(f *fixture, p *driver.Peer, n *driver.Neighbor) {
+				p.Spec = f.spec(workload("1"), settings)
+				n.Spec = p.Spec
+			})}
+	}
 	runRows(t, map[string]row{
 		"its plan": {deployed: bad, given: idle(a), next: app, run: plan, plan: "update ConfigMap a", says: "-  added: two", omits: advice},
 		"its deployment": {deployed: bad, given: idle(a + changed("b")), next: app, plan: "update ConfigMap a",
@@ -107,5 +118,7 @@ func TestRollbackRestoresAnObjectOfAnIdleUnit(t *testing.T) {
 		"its document has changed":  left(idle(a, func(f *fixture, p *driver.Peer, _ *driver.Neighbor) { p.Spec = f.spec(a+team, "") })),
 		"it never applies it":       left(idle(configMap("a" + ignored))),
 		"it has the object as hook": hooked,
+		"it waits for its workload": stuck(defaultWait, "Deployment web to be ready"),
+		"it does not wait":          stuck("", ""),
 	})
 }

@@ -14,16 +14,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 )
 
-// awaitWorkloads implements delivery.waitForWorkloads. All workloads share one time limit, and the first failure ends the wait.
-func (d *Delivery) awaitWorkloads(ctx context.Context) error {
-	var goals []goal
-	for _, o := range d.awaitedWorkloads() {
-		known := d.applier.applied[o.Key()] // nil for a Job that ran in an earlier release and deleted itself
-		if known != nil && !rollout.IsSuspended(known) {
-			goals = append(goals, goal{id: o.ID, name: o.String() + " to be ready", known: known, reached: ready, failed: rollout.HasFailed,
-				timeout: d.waiter.timeout, pointer: "/delivery/waitForWorkloads",
-				fix: "fix the cause or raise delivery.timeoutSeconds; the manifests are applied"})
-		}
+// awaitWorkloads implements delivery.waitForWorkloads. All workloads share one time limit, and the first failure ends the wait. A workload
+// that a rollback has restored for another Unit counts if that Unit would wait for it.
+func (d *Delivery) awaitWorkloads(ctx context.Context, restorations []restoration) error {
+	goals := d.applier.workloadGoals(d.payload.objects)
+	for _, r := range restorations {
+		goals = append(goals, r.applier.workloadGoals(manifest.Objects{r.object})...)
 	}
 	if len(goals) == 0 {
 		return nil
@@ -40,15 +36,28 @@ func (d *Delivery) awaitWorkloads(ctx context.Context) error {
 	return nil
 }
 
+// workloadGoals returns the goal of being ready for each of the applied objects that the applier's Unit waits for.
+func (a *applier) workloadGoals(objects manifest.Objects) (goals []goal) {
+	for _, o := range a.awaitedWorkloads(objects) {
+		known := a.applied[o.Key()] // nil for a Job that ran in an earlier release and deleted itself
+		if known != nil && !rollout.IsSuspended(known) {
+			goals = append(goals, goal{id: o.ID, name: o.String() + " to be ready", known: known, reached: ready, failed: rollout.HasFailed,
+				timeout: a.waiter.timeout, pointer: "/delivery/waitForWorkloads",
+				fix: "fix the cause or raise delivery.timeoutSeconds; the manifests are applied"})
+		}
+	}
+	return goals
+}
+
 // awaitedWorkloads returns the objects that delivery.waitForWorkloads covers. Without that field, an entry of delivery.wait takes the place
 // of the wait for Jobs and Pods, which may run for hours. Only an entry for a Deployment, StatefulSet or DaemonSet ends the whole wait.
-func (d *Delivery) awaitedWorkloads() manifest.Objects {
-	workloads := slices.DeleteFunc(slices.Clone(d.payload.objects), func(o manifest.Object) bool { return !o.IsWorkload() })
+func (a *applier) awaitedWorkloads(objects manifest.Objects) manifest.Objects {
+	workloads := slices.DeleteFunc(slices.Clone(objects), func(o manifest.Object) bool { return !o.IsWorkload() })
 	isForRollout := func(entry config.Wait) bool {
-		id, err := condition(entry).lookup(d.cluster, "") // awaitConditions has reported an error
+		id, err := condition(entry).lookup(a.cluster, "") // awaitConditions has reported an error
 		return err == nil && rollsOut(id)
 	}
-	switch explicit, entries := d.spec.Delivery.WaitForWorkloads, d.spec.Delivery.Wait; {
+	switch explicit, entries := a.spec.Delivery.WaitForWorkloads, a.spec.Delivery.Wait; {
 	case explicit != nil && *explicit, explicit == nil && len(entries) == 0:
 		return workloads
 	case explicit != nil, slices.ContainsFunc(entries, isForRollout):
@@ -58,7 +67,7 @@ func (d *Delivery) awaitedWorkloads() manifest.Objects {
 }
 
 // newWatcher returns the Watcher for the waits of a release or teardown. It must be called before the first write.
-func (d *Delivery) newWatcher() *rollout.Watcher {
+func (d *Delivery) newWatcher(restorations []restoration) *rollout.Watcher {
 	release := rollout.Release{Rules: d.unit.Rollout,
 		Log:  func(line string) { d.out.Log("%s", line) },
 		Warn: func(text string) { d.out.Warn("%s", text) }}
@@ -69,6 +78,9 @@ func (d *Delivery) newWatcher() *rollout.Watcher {
 		if live := d.applier.applied[o.Key()]; live != nil {
 			release.Before = append(release.Before, live)
 		}
+	}
+	for _, r := range restorations {
+		release.Objects, release.Before = append(release.Objects, r.ID), append(release.Before, r.live)
 	}
 	return rollout.NewWatcher(d.cluster, release)
 }
