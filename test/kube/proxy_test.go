@@ -35,6 +35,6 @@ func (c *cluster) behind(handler func(http.Handler) http.Handler) string {
 	c.t.Cleanup(server.Close)
 	file := filepath.Join(c.t.TempDir(), "kubeconfig")
 	check(c.t, os.WriteFile(file, []byte("apiVersion: v1\nkind: Config\nclusters: [{name: a, cluster: {server: "+server.URL+"}}]\n"+
-		"contexts: [{name: admin, context: {cluster: a, user: a}}]\nusers: [{name: a, user: {}}]\n"), 0o600))
+		"contexts: [{name: admin, context: {cluster: a, user: admin}}]\nusers: [{name: admin, user: {}}]\ncurrent-context: admin\n"), 0o600))
 	return file
 }
