@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
@@ -167,6 +168,11 @@ var denied = regexp.MustCompile(`cannot \w+ resource`)
 // same status code.
 func IsDenied(err error) bool {
 	return apierrors.IsForbidden(err) && denied.MatchString(statusOf(err).Message)
+}
+
+// IsServerError reports whether the server has failed to serve a request, so that the same request may succeed later.
+func IsServerError(err error) bool {
+	return statusOf(err).Code >= http.StatusInternalServerError || apierrors.IsTooManyRequests(err)
 }
 
 // IsInaccessible reports whether a request failed before the server looked at the object.

@@ -22,7 +22,7 @@ import (
 //
 // A Unit whose objects are unknown causes a warning, so that one broken chart does not stop the other Units. If it is in the same
 // Stack, or like this Unit in none, it also keeps an object that holds data. If nothing keeps an object that may have moved to a Unit
-// which cannot be rendered, the result is an error. A release that left the object instead would never delete it.
+// which cannot be rendered or whose server fails, the result is an error. A release that left the object instead would never delete it.
 func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructured, neighbors []driver.Neighbor,
 	warn func(format string, args ...any)) (reason string, refusal error) {
 	id := manifest.IDOf(live)
@@ -45,6 +45,10 @@ func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructur
 		case errors.As(err, new(*driver.RenderingError)) && !f.unit.Mode.RolledBack && f.mayReceive(ctx, n, id):
 			refusal = &driver.Error{Op: "delete " + id.String(), Fix: "correct that Unit first",
 				Detail: "it may have moved to " + f.describe(n) + ", which cannot be rendered: " + err.Error()}
+			continue
+		case cluster.IsServerError(err) && f.mayReceive(ctx, n, id):
+			refusal = &driver.Error{Op: "delete " + id.String(), Fix: "run again",
+				Detail: "it may have moved to " + f.describe(n) + ", whose objects could not be read: " + err.Error()}
 			continue
 		}
 		warn("could not check whether %s declares %s: %v", f.describe(n), id, err)

@@ -122,6 +122,8 @@ func TestReceiverThatCannotBeRendered(t *testing.T) {
 		"a preview in another namespace": {settings, "preview/db", "settings", unrenderable, nil, "deletes"},
 		"it only cannot be asked":        {settings, "db", "shop settings", errors.New("no login"), nil, "deletes"},
 		"the successor cannot be asked":  {settings, "app", "", errors.New("no login"), nil, "deletes"},
+		"its server fails in a rollback": {settings, "db", "shop settings", kubetest.ErrInternal, rollback, "fails"},
+		"it fails, but lacks the name":   {settings, "db", "shop", kubetest.ErrInternal, nil, "deletes"},
 		"in a rollback":                  {settings, "db", "shop settings", unrenderable, rollback, "deletes"},
 		"its correction is in Git":       {settings, "db", "shop settings", unrenderable, corrected, "keeps"},
 		"data":                           {object("Secret", "key, namespace: shop"), "db", "shop key", unrenderable, nil, "keeps"},
