@@ -61,19 +61,20 @@ func (s *storefront) writeEdition(e edition) {
 		for part, text := range manifests {
 			s.write(directory+"/"+part+".yaml", text)
 		}
-		s.declareUnit(unit, values)
+		s.declareUnit(e, unit, values)
 	}
 }
 
-func (s *storefront) declareUnit(unit, values string) {
+func (s *storefront) declareUnit(e edition, unit, values string) {
 	materialize := map[string]string{asPlain: "type: plain", asKustomization: "type: kustomize",
 		asChart: "type: helm, releaseName: " + unit + ", namespace: NS, values: " + values}[s.layouts[unit]]
 	if materialize != "" {
-		s.declare(unit, "{allowSecrets: true, "+materialize+"}", delivery(fmt.Sprint("recreate: ", s.recreates)))
+		s.declare(unit, "{allowSecrets: true, "+materialize+"}", delivery(fmt.Sprintf("recreate: %t, waitForWorkloads: %t", s.recreates, s.waits)))
 		return
 	}
-	s.helmUnit(unit, fmt.Sprintf("source: {path: %s}, releaseName: %[1]s, namespace: NS, cluster: {kubeContext: admin}, wait: false, "+
-		"takeOwnership: %t, values: %s", unit, s.takesOwnership, values))
+	s.helmUnit(unit, fmt.Sprintf("source: {path: %s}, releaseName: %[1]s, namespace: NS, cluster: {kubeContext: admin}, deletionPolicy: delete, "+
+		"wait: %t, takeOwnership: %t, rollbackOnFailure: %t, values: %s, patches: [%s]",
+		unit, s.waits, s.takesOwnership, s.undoes, values, strings.Join(s.patchEntries(e, unit), ", ")))
 }
 
 // kustomization returns a file that generates the settings and the login, so their names get a hash. It lists the other manifests.
@@ -119,6 +120,7 @@ func (s *storefront) installation(e edition) snapshot {
 			command = map[string]string{asPlain: "cat " + unit + "/*.yaml", asKustomization: "kubectl kustomize " + unit}[layout]
 		}
 		for _, o := range s.parse(s.shell(command)) {
+			s.applyPatches(e, o.Content)
 			kind, _ := meta.UnsafeGuessKindToResource(o.GVK())
 			created, err := s.twin.resource(kind).Create(s.t.Context(), o.Content,
 				metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}, FieldValidation: metav1.FieldValidationIgnore})
@@ -131,9 +133,18 @@ func (s *storefront) installation(e edition) snapshot {
 	return objects
 }
 
+var statefulSets = schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "statefulsets"}
+
 var storefrontKinds = []schema.GroupVersionResource{deployments, coreServices, configMaps, secrets, claims, jobs,
-	{Version: "v1", Resource: "serviceaccounts"}, {Group: "apps", Version: "v1", Resource: "statefulsets"},
+	{Version: "v1", Resource: "serviceaccounts"}, statefulSets,
 	{Group: "autoscaling", Version: "v2", Resource: "horizontalpodautoscalers"}, {Group: "policy", Version: "v1", Resource: "poddisruptionbudgets"}}
+
+// only returns the objects that meet a condition.
+func (live snapshot) only(isWanted func(*unstructured.Unstructured) bool) snapshot {
+	objects := maps.Clone(live)
+	maps.DeleteFunc(objects, func(_ string, o *unstructured.Unstructured) bool { return !isWanted(o) })
+	return objects
+}
 
 // observe returns the live objects that are not being deleted.
 func (s *storefront) observe() snapshot {
@@ -196,6 +207,11 @@ func (live snapshot) differences(wanted snapshot) map[string]string {
 		}
 	}
 	return found
+}
+
+// isRestorable reports whether a rollback restores an object. It runs no upgrade hooks other than ConfigMaps and Secrets.
+func isRestorable(o *unstructured.Unstructured) bool {
+	return !isHookObject(o) || o.GetKind() == "ConfigMap" || o.GetKind() == "Secret"
 }
 
 func isHookObject(o *unstructured.Unstructured) bool { return o.GetAnnotations()["helm.sh/hook"] != "" }

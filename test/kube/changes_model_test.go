@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
 // This file is the model of TestChangesInCombination. A storefront is an application whose manifests have knobs, and an edition is one
@@ -14,8 +16,10 @@ import (
 type knob struct {
 	// part is the object that it changes. Its manifest has the name in angle brackets.
 	part, name string
-	// valid are the positions that can be installed, and mistakes those that the server refuses.
+	// valid are the positions that can be installed, and mistakes those that are refused before any change.
 	valid, mistakes []string
+	// crash is the position, if any, that the server accepts and whose pods fail.
+	crash string
 	// immutable is set if the server may refuse to turn it in a live object.
 	immutable bool
 }
@@ -24,13 +28,15 @@ type knob struct {
 var parts = map[string]string{
 	"web": "apiVersion: apps/v1, kind: Deployment, spec: {<replicas> <strategy> selector: {matchLabels: {<selector>}}, " +
 		"template: {metadata: {labels: {app: web, tier: front}}, spec: {<account> <volumes> containers: [{name: <container>, " +
-		"image: 'example.test/web:TAG', envFrom: [{configMapRef: {name: settings}}], env: [<variables>], <ports> <resources> <probe>}]}}}",
+		"image: 'example.test/web:TAG', envFrom: [{configMapRef: {name: settings}}], env: [<variables>], <ports> <resources> <probe>}, <sidecar>]}}}",
 	"scaler": "apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, " +
 		"spec: {maxReplicas: 9, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: <web.name>}}",
 	"front": "apiVersion: v1, kind: Service, spec: {<exposure> selector: {app: web}, ports: [<routes>]}",
 	"db": "apiVersion: apps/v1, kind: StatefulSet, spec: {replicas: 0, serviceName: db, selector: {matchLabels: {app: db}}, " +
 		"template: {metadata: {labels: {app: db}}, spec: {<placement> containers: [{name: db, image: example.test/db}]}}, " +
 		"volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: <disk>}}}}]}",
+	"store": "apiVersion: apps/v1, kind: StatefulSet, spec: {replicas: <members>, <updates> serviceName: store, selector: {matchLabels: {app: store}}, " +
+		"template: {metadata: {labels: {app: store}}, spec: {containers: [{name: store, image: 'example.test/store:<engine>'}]}}}",
 	"settings": "apiVersion: v1, kind: ConfigMap, data: {<options>}",
 	"login":    "apiVersion: v1, kind: Secret, <credentials>",
 	"robot":    "apiVersion: v1, kind: ServiceAccount, <token>",
@@ -41,6 +47,9 @@ var parts = map[string]string{
 		"template: {spec: {restartPolicy: Never, containers: [{name: seed, image: 'example.test/seed:<fixtures>'}]}}}",
 	"migrate": "apiVersion: batch/v1, kind: Job, spec: {completions: 0, " +
 		"template: {spec: {<restart> containers: [{name: migrate, image: 'example.test/web:TAG', <command>}]}}}",
+	// The smoke test has a pod. It is part of a chart only while it is to fail.
+	"smoke": "apiVersion: batch/v1, kind: Job, spec: {backoffLimit: 0, " +
+		"template: {spec: {restartPolicy: Never, containers: [{name: smoke, image: 'example.test/smoke:<verdict>'}]}}}",
 }
 
 // The roles of an object, as its annotations.
@@ -85,6 +94,17 @@ var contentKnobs = []knob{
 	{part: "migrate", name: "command", valid: []string{"", "command: [migrate]"}, mistakes: []string{"volumeMounts: [{name: files, mountPath: /files}]"}},
 }
 
+const onDelete = "updateStrategy: {type: OnDelete},"
+
+// The knobs that only histories with certain features turn. Their first position is that of the first edition.
+var (
+	engineKnob  = knob{part: "store", name: "engine", valid: []string{"one", "two"}, crash: "broken"}
+	membersKnob = knob{part: "store", name: "members", valid: []string{"2", "1"}}
+	updatesKnob = knob{part: "store", name: "updates", valid: []string{onDelete, ""}}
+	sidecarKnob = knob{part: "web", name: "sidecar", valid: []string{""}, crash: "{name: sidecar, image: 'example.test/sidecar:broken'}"}
+	verdictKnob = knob{part: "smoke", name: "verdict", valid: []string{""}, crash: "broken"}
+)
+
 // structureKnobs returns the knobs that move, remove and rename a part, and change its role. The home "" removes it.
 func structureKnobs(part string) []knob {
 	if part == "migrate" {
@@ -114,13 +134,21 @@ func (t turn) String() string { return t.name + " = {" + t.to + "}" }
 
 func (t turn) isMistake() bool { return slices.Contains(t.mistakes, t.to) }
 
+func (t turn) mayBeRefused() bool { return t.isMistake() || t.immutable }
+
+func (t turn) isCrash() bool { return t.crash != "" && t.to == t.crash }
+
 func (t turn) isStructural() bool { return strings.Contains(t.name, ".") }
 
 func draw[T any](random *rand.Rand, from []T) T { return from[random.IntN(len(from))] }
 
 // firstEdition returns a valid edition. Most of its parts are ordinary objects of the Unit app.
 func firstEdition(random *rand.Rand) edition {
-	e := edition{"scaler.home": "app", "scaler.name": "scaler", "migrate.home": "app", "migrate.name": "migrate", "migrate.role": hookRole}
+	e := edition{"scaler.home": "app", "scaler.name": "scaler", "migrate.home": "app", "migrate.name": "migrate", "migrate.role": hookRole,
+		"smoke.home": "app", "smoke.name": "smoke", "smoke.role": "helm.sh/hook: post-upgrade", "store.name": "store"}
+	for _, k := range []knob{engineKnob, membersKnob, updatesKnob, sidecarKnob, verdictKnob} {
+		e[k.name] = k.valid[0]
+	}
 	for _, k := range contentKnobs {
 		e[k.name] = draw(random, k.valid)
 		for _, structure := range structureKnobs(k.part) {
@@ -135,9 +163,7 @@ func firstEdition(random *rand.Rand) edition {
 // drawTurns returns the edits of a pull request. They often share a part, because two edits of one object are the hard ones.
 func (e edition) drawTurns(random *rand.Rand) (turns []turn) {
 	add := func(k knob, positions []string) {
-		others := slices.DeleteFunc(slices.Clone(positions), func(p string) bool { return p == e[k.name] })
-		isTurned := slices.ContainsFunc(turns, func(t turn) bool { return t.name == k.name })
-		if len(others) > 0 && !isTurned {
+		if others := e.without(k, positions); len(others) > 0 && !hasTurn(turns, k.name) {
 			turns = append(turns, turn{k, draw(random, others)})
 		}
 	}
@@ -161,6 +187,20 @@ func (e edition) drawTurns(random *rand.Rand) (turns []turn) {
 	return turns
 }
 
+// without returns the positions apart from the one that the knob has.
+func (e edition) without(k knob, positions []string) []string {
+	return slices.DeleteFunc(slices.Clone(positions), func(p string) bool { return p == e[k.name] })
+}
+
+// drawTurn turns a knob to another valid position.
+func (e edition) drawTurn(random *rand.Rand, k knob) turn {
+	return turn{k, draw(random, e.without(k, k.valid))}
+}
+
+func hasTurn(turns []turn, name string) bool {
+	return slices.ContainsFunc(turns, func(t turn) bool { return t.name == name })
+}
+
 func (e edition) turned(turns []turn) edition {
 	next := maps.Clone(e)
 	for _, t := range turns {
@@ -170,6 +210,16 @@ func (e edition) turned(turns []turn) edition {
 }
 
 func (e edition) isAutoscaled() bool { return slices.Contains(autoscaledReplicas, e["replicas"]) }
+
+// unitOf returns the Unit that the edition gives the part of an object, or "".
+func (e edition) unitOf(o *unstructured.Unstructured) string {
+	if part := partOf(o); part != "anchor" {
+		return e[part+".home"]
+	}
+	return o.GetName()
+}
+
+func partOf(o *unstructured.Unstructured) string { return o.GetLabels()[partLabel] }
 
 // partLabel marks the objects of the model, unlike those of Helm and the controllers.
 const partLabel = "example.test/part"
@@ -182,7 +232,7 @@ func (e edition) manifests(unit string, isChart bool) map[string]string {
 	}
 	all := map[string]string{"anchor": doc("{apiVersion: v1, kind: ConfigMap, metadata: {name: " + unit + ", labels: {" + partLabel + ": anchor}}}")}
 	for part, content := range parts {
-		isOmitted := (part == "scaler" && !e.isAutoscaled()) || (part == "migrate" && !isChart)
+		isOmitted := (part == "scaler" && !e.isAutoscaled()) || (part == "migrate" && !isChart) || (part == "smoke" && e["verdict"] == "")
 		if e[part+".home"] != unit || isOmitted {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,42 +22,31 @@ import (
 )
 
 // TestChangesInCombination plays random histories of two Units. Each has pull requests with several edits, perhaps an edit by hand, and
-// then a revert or a rollback. It requires that:
+// then a fix, a revert, a rollback or a teardown. Its [features] add failed requests, moves, pods, patches and crashes. It requires that:
 //
-//   - A plan is green exactly if its merge deploys. Only a page that names a real gap is excused.
+//   - A plan is green exactly if its merge deploys. Only a crash, and a page that names a real gap, are excused.
 //   - The read-only plan reviews its deployment, and both plans name each object that is deleted or replaced.
-//   - A merge fails only for a mistake, an immutable field or a conflict.
-//   - After a merge or a rollback, the live objects are those of a new installation, and nothing has drifted or is left to deploy.
+//   - A merge fails only for a mistake, an immutable field, a conflict or a crash. After a failed request, that holds for its re-run.
+//   - After a green run, the live objects are those of a new installation, and nothing has drifted or is left to deploy.
+//   - An object that is wanted before and after a run keeps its UID, in whichever Unit it is.
+//   - After a crash with rollbackOnFailure, the previous objects run.
 //
 // Replicas that the autoscaler of another Unit leaves over may be drift.
 //
-// A history's number is its seed, so -run TestChangesInCombination/^7$ repeats one.
+// A history's number is its seed, so GITOPSCTR_TESTS=full and -run TestChangesInCombination/^7$ repeat one.
 func TestChangesInCombination(t *testing.T) {
 	t.Parallel()
-	for seed := range hosttest.Sized(t, 1, 10, 200) {
+	every := make([]int, 200)
+	for seed := range every {
+		every[seed] = seed
+	}
+	played := newCoverage(t)
+	for _, seed := range hosttest.Sized(t, historyDeck[:1], historyDeck, every) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := newStorefront(t, seed)
-			first := firstEdition(s.random)
-			installed := s.install(first)
-			revision := s.desiredRevision()
-			if s.random.IntN(4) == 0 {
-				s.editByHand()
-			}
-			var all []turn
-			for current, deployed := first, true; deployed && len(all) < 5; {
-				turns := current.drawTurns(s.random)
-				all = append(all, turns...)
-				current = current.turned(turns)
-				deployed = s.merge(current, turns)
-			}
-			if s.random.IntN(3) > 0 {
-				s.restore(revision, first, installed, all)
-				return
-			}
-			for i := range all {
-				all[i].to = first[all[i].name]
-			}
-			s.merge(first, all)
+			s.play()
+			t.Logf("played %q", slices.Sorted(maps.Keys(s.played)))
+			played.add(seed, s.played)
 		})
 	}
 }
@@ -64,34 +54,86 @@ func TestChangesInCombination(t *testing.T) {
 // A storefront is the repository of one history.
 type storefront struct {
 	*repository
+	features
 	// reader has the manual's role for plans, and twin an empty namespace.
 	reader *repository
 	twin   *cluster
 	random *rand.Rand
+	// fault is the request that is to fail, if any.
+	fault atomic.Pointer[failedRequest]
 
-	layouts map[string]string // by Unit
-	// hasProducer is set if the charts read their tag from another Unit. takesOwnership is set from the first structural edit on.
-	hasProducer, recreates, takesOwnership bool
+	// takesOwnership is set from the first structural edit on.
+	takesOwnership bool
+	// isUndone is set if rollbackOnFailure has undone the last pull request.
+	isUndone bool
+	// deployed are the editions that have been deployed, oldest first.
+	deployed []checkpoint
 	// byHand has the differences that the edit by hand has made.
 	byHand map[string]string
 	// tolerated are the beginnings of further differences. See tolerateLimits.
 	tolerated []string
 	// log has the output of the commands of the current step.
 	log string
+	// played has the situations that have occurred.
+	played map[situation]bool
+}
+
+// A checkpoint is an edition that has been deployed, with its desired commit and the objects of a new installation.
+type checkpoint struct {
+	edition
+	revision string
+	objects  snapshot
+	// since are the edits of all later pull requests.
+	since []turn
 }
 
 func newStorefront(t *testing.T, seed int) *storefront {
-	r, random := newRepository(t), rand.New(rand.NewPCG(uint64(seed), 1))
-	all := []string{asRelease, asHelm3, asChart, asKustomization, asPlain}
-	s := &storefront{repository: r, reader: r.asGroup("NS-plan"), twin: connect(t), random: random,
-		layouts: map[string]string{"app": all[seed%len(all)], "extra": draw(random, all)}, hasProducer: random.IntN(3) == 0, recreates: random.IntN(3) == 0}
+	random := rand.New(rand.NewPCG(uint64(seed), 1))
+	s := &storefront{repository: newRepository(t), twin: connect(t), random: random, features: drawFeatures(random, seed), played: map[situation]bool{}}
 	s.grantPlanRoles("NS")
+	if s.failsRequests {
+		s.kubeconfig = s.behind(s.injectFaults)
+	}
+	s.reader = s.asGroup("NS-plan")
 	s.releaseClaims()
+	s.runNode()
+	s.setPolicy("destroy: allow, rollout: {stableSeconds: 0, restarts: 1}") // TestDataSurvivesOrIsApproved has the approvals
+	if s.waits {
+		s.bindClaims()
+		s.restartBrokenPods()
+	}
 	t.Cleanup(func() { // the cluster has addresses for only 250 Services
 		check(t, s.resource(coreServices).DeleteCollection(context.WithoutCancel(t.Context()), metav1.DeleteOptions{}, metav1.ListOptions{}))
 	})
-	t.Logf("layouts %v, producer %t, recreate %t", s.layouts, s.hasProducer, s.recreates)
+	t.Logf("%+v", s.features)
 	return s
+}
+
+// play draws and plays the history. Its pull requests end with the first that fails.
+func (s *storefront) play() {
+	e := s.drawFirstEdition()
+	s.install(e)
+	if s.random.IntN(4) == 0 {
+		s.editByHand()
+	}
+	deployed := true
+	for i := 0; deployed && i < s.pullRequests(); i++ {
+		turns := s.drawPullRequest(e, i)
+		e = e.turned(turns)
+		deployed = s.merge(e, turns)
+	}
+	s.end(e, deployed)
+}
+
+// last returns the edition that was deployed last.
+func (s *storefront) last() checkpoint { return s.deployed[len(s.deployed)-1] }
+
+// accept checks the live objects after the green deployment of an edition, and records it.
+func (s *storefront) accept(e edition) {
+	wanted := s.installation(e)
+	s.checkObjects(e, s.observe(), wanted)
+	s.checkPods(wanted)
+	s.deployed = append(s.deployed, checkpoint{edition: e, revision: s.desiredRevision(), objects: wanted})
 }
 
 func (s *storefront) fail(format string, args ...any) {
@@ -108,8 +150,8 @@ func (s *storefront) attempt(as *repository, args ...string) (output string, ok 
 
 var convergeHead = []string{"converge", "--source-revision", "HEAD", "--yes", "--fail-on", "waiting"}
 
-// install deploys the first edition, and returns the objects that it should have.
-func (s *storefront) install(e edition) snapshot {
+// install deploys the first edition.
+func (s *storefront) install(e edition) {
 	s.t.Logf("install %v", e)
 	s.writeEdition(e)
 	for _, unit := range storefrontUnits {
@@ -121,9 +163,7 @@ func (s *storefront) install(e edition) snapshot {
 	if _, ok := s.attempt(s.repository, convergeHead...); !ok {
 		s.fail("the first deployment fails")
 	}
-	wanted := s.installation(e)
-	s.checkObjects(e, wanted)
-	return wanted
+	s.accept(e)
 }
 
 // A handEdit is a strategic merge patch of a part. CONTAINER stands for the name of the first container.
@@ -175,19 +215,30 @@ func (s *storefront) merge(e edition, turns []turn) bool {
 	s.takesOwnership = s.takesOwnership || slices.ContainsFunc(turns, turn.isStructural)
 	s.writeEdition(e)
 	s.push()
-	before := s.observe()
+	for i := range s.deployed {
+		s.deployed[i].since = append(s.deployed[i].since, turns...)
+	}
+	previous, before, podsBefore := s.last(), s.observe(), s.uids(pods)
 	full, readOnly := s.planAs(s.repository), s.planAs(s.reader)
 	converge := convergeHead
 	if readOnly.green {
 		converge = slices.Concat(converge, []string{"--reviewed", readOnly.file})
 	}
-	output, deployed := s.attempt(s.repository, converge...)
-	if code := approvalCode.FindStringSubmatch(output); code != nil && s.leavesHelm3(before, e) {
-		output, deployed = s.attempt(s.repository, slices.Concat(converge, []string{"--approve", code[1]})...)
+	runs := s.attemptWithFault(faultInDeployment, partsOf(turns), converge...)
+	if s.leavesHelm3(before, e) || s.retypesEditedService(turns) {
+		runs = s.approveValues(runs)
 	}
-	s.tolerateLimits(e, turns, before, deployed)
-	if !deployed {
-		s.checkFailure(output, turns)
+	crashes := slices.ContainsFunc(turns, turn.isCrash)
+	if !crashes {
+		runs = s.replaceBrokenPod(runs)
+	}
+	s.tolerateLimits(e, turns, before, runs.ok)
+	switch {
+	case crashes && !s.conflicts(runs.output, turns):
+		s.checkCrash(e, turns, before, runs)
+		return false
+	case !runs.ok:
+		s.checkFailure(runs.output, turns)
 		s.checkAdmissions(full, readOnly, turns, before)
 		return false
 	}
@@ -196,10 +247,13 @@ func (s *storefront) merge(e edition, turns []turn) bool {
 	}
 	s.checkLosses(before, full)
 	s.checkLosses(before, readOnly)
-	s.followAdvice(output)
+	s.followAdvice(runs.all)
 	s.repairReplicas(e, before)
-	s.checkObjects(e, s.installation(e))
+	s.accept(e)
+	s.checkIdentities(before, previous.objects, s.last().objects, previous.since)
+	s.checkOutdatedPods(previous.edition, e, podsBefore, runs.all)
 	s.checkSettled(convergeHead...)
+	s.notePatches(previous.edition, e)
 	return true
 }
 
@@ -213,7 +267,7 @@ func (s *storefront) tolerateLimits(e edition, turns []turn, before snapshot, de
 			continue
 		}
 		for name, o := range before {
-			if o.GetLabels()[partLabel] != t.part {
+			if partOf(o) != t.part {
 				continue
 			}
 			if _, ofRelease := o.GetAnnotations()["meta.helm.sh/release-name"]; ofRelease && !deployed && e[t.name] != "" {
@@ -237,7 +291,7 @@ func (s *storefront) followAdvice(output string) {
 
 // repairReplicas reapplies a workload that has drifted, because the other Unit had not yet deleted its autoscaler when it was deployed.
 func (s *storefront) repairReplicas(e edition, before snapshot) {
-	hasLostAutoscaler := before["HorizontalPodAutoscaler scaler"] != nil && !e.isAutoscaled()
+	hasLostAutoscaler := before["HorizontalPodAutoscaler scaler"] != nil && (!e.isAutoscaled() || s.layouts["app"] == "")
 	if !hasLostAutoscaler || e["web.home"] != "extra" {
 		return
 	}
@@ -253,7 +307,7 @@ func (s *storefront) repairReplicas(e edition, before snapshot) {
 // release from defaults, so their removal needs an approval.
 func (s *storefront) leavesHelm3(before snapshot, e edition) bool {
 	for _, o := range before {
-		release, home := o.GetAnnotations()["meta.helm.sh/release-name"], e[o.GetLabels()[partLabel]+".home"]
+		release, home := o.GetAnnotations()["meta.helm.sh/release-name"], e[partOf(o)+".home"]
 		if s.layouts[release] == asHelm3 && home != "" && home != release {
 			return true
 		}
@@ -261,12 +315,30 @@ func (s *storefront) leavesHelm3(before snapshot, e edition) bool {
 	return false
 }
 
+// retypesEditedService reports whether the type of a Service changes that was edited by hand. A read-only plan does not foresee that the
+// server then removes its node ports, so that needs an approval.
+func (s *storefront) retypesEditedService(turns []turn) bool {
+	return s.byHand["Service front /spec/selector/app"] != "" && hasTurn(turns, "exposure")
+}
+
+// approveValues repeats a run with its approval codes, if only the values of reviewed actions have blocked it.
+func (s *storefront) approveValues(runs series) series {
+	var flags []string
+	for _, code := range approvalCode.FindAllStringSubmatch(runs.output, -1) {
+		flags = append(flags, "--approve", code[1])
+	}
+	if len(flags) == 0 || strings.Contains(runs.output, "not in the reviewed plan") {
+		return runs
+	}
+	return s.repeat(runs, flags...)
+}
+
 var (
 	keptForGit       = regexp.MustCompile(`(\w+) \S+/(\S+) stays, since Unit \S+ declares it`)
 	restoringCommand = regexp.MustCompile(`to restore it, run gitopsctr reconcile --environment dev --unit (\S+) --reapply`)
 	approvalCode     = regexp.MustCompile(`set to\s+(\S+:[0-9a-f]{16})`)
-	refusesChange    = regexp.MustCompile(`immutable|updates to statefulset spec|can not be less than`)
-	admitsGap        = regexp.MustCompile(`will probably fail|may fail|not checked|cannot be planned`)
+	refusesChange    = regexp.MustCompile(`immutable|updates to statefulset spec|can not be less than|only dynamically provisioned`)
+	admitsGap        = regexp.MustCompile(`will probably fail|may fail|not checked|cannot be planned|the deployment fails unless`)
 )
 
 // checkFailure requires that a failed deployment has a cause in the history.
@@ -276,19 +348,24 @@ func (s *storefront) checkFailure(output string, turns []turn) {
 		s.fail("the deployment is blocked, although its plan was reviewed")
 	case slices.ContainsFunc(turns, turn.isMistake):
 	case slices.ContainsFunc(turns, func(t turn) bool { return t.immutable }) && refusesChange.MatchString(output):
-	case len(s.byHand) > 0 && strings.Contains(output, `belongs to "kubectl-patch"`):
-	case s.hasProducer && strings.Contains(output, `belongs to "gitopsctr-dev-`) && slices.ContainsFunc(turns, func(t turn) bool { return t.name == "tag" }):
-		// A Unit that waits for its producer still has the objects that leave it, so their new Unit may run too early.
+	case s.conflicts(output, turns):
 	default:
 		s.fail("the deployment of valid changes fails")
 	}
+}
+
+// conflicts reports whether a deployment has failed for a conflict that the history explains.
+func (s *storefront) conflicts(output string, turns []turn) bool {
+	// A Unit that waits for its producer still has the objects that leave it, so their new Unit may run too early.
+	ranTooEarly := s.hasProducer && hasTurn(turns, "tag") && strings.Contains(output, `belongs to "gitopsctr-dev-`)
+	return ranTooEarly || (len(s.byHand) > 0 && strings.Contains(output, `belongs to "kubectl-patch"`))
 }
 
 // checkAdmissions requires that the plans of a failed deployment were red, or named their gap. With dry runs, only the next value of a
 // producer and the work of an edited hook are gaps.
 func (s *storefront) checkAdmissions(full, readOnly planCheck, turns []turn, before snapshot) {
 	isGap := func(t turn) bool {
-		wasHook := func(o *unstructured.Unstructured) bool { return o.GetLabels()[partLabel] == t.part && isHookObject(o) }
+		wasHook := func(o *unstructured.Unstructured) bool { return partOf(o) == t.part && isHookObject(o) }
 		return (t.name == "tag" && s.hasProducer) || t.to == hookRole || slices.ContainsFunc(slices.Collect(maps.Values(before)), wasHook)
 	}
 	if full.green && (!slices.ContainsFunc(turns, isGap) || !admitsGap.MatchString(full.page)) {
@@ -313,10 +390,28 @@ func (s *storefront) checkLosses(before snapshot, p planCheck) {
 	}
 }
 
-// checkObjects compares the live objects with the wanted ones, apart from the edit by hand and autoscaled replicas.
-func (s *storefront) checkObjects(e edition, wanted snapshot) {
+// checkIdentities requires that the live objects that two editions share have kept their UIDs. turns are the edits between them. A hook
+// runs again, and a change of an immutable field may replace its object.
+func (s *storefront) checkIdentities(before, from, to snapshot, turns []turn) {
+	after := s.observe()
+	for name, o := range before {
+		if from[name] == nil || to[name] == nil {
+			continue
+		}
+		mayReplace := func(t turn) bool { return t.part == partOf(o) && (t.immutable || t.to == hookRole) }
+		if isHookObject(from[name]) || isHookObject(to[name]) || slices.ContainsFunc(turns, mayReplace) {
+			continue
+		}
+		if after[name] == nil || after[name].GetUID() != o.GetUID() {
+			s.fail("%s was deleted, although it is wanted before and after the run", name)
+		}
+	}
+}
+
+// checkObjects compares live objects with the wanted ones, apart from the edit by hand and autoscaled replicas.
+func (s *storefront) checkObjects(e edition, live, wanted snapshot) {
 	var wrong []string
-	for field, difference := range s.observe().differences(wanted) {
+	for field, difference := range live.differences(wanted) {
 		isAutoscaled := e.isAutoscaled() && strings.HasPrefix(field, "Deployment") && strings.HasSuffix(field, " /spec/replicas")
 		isTolerated := slices.ContainsFunc(s.tolerated, func(start string) bool { return strings.HasPrefix(field+": "+difference, start) })
 		if s.byHand[field] == "" && !isAutoscaled && !isTolerated {
@@ -340,28 +435,4 @@ func (s *storefront) checkSettled(converge ...string) {
 	if _, clean := s.attempt(draw(s.random, []*repository{s.repository, s.reader}), "verify"); !clean {
 		s.fail("there is drift right after a deployment")
 	}
-}
-
-// restore rolls back to the desired commit of the first edition. turns are all edits since then.
-func (s *storefront) restore(revision string, first edition, installed snapshot, turns []turn) {
-	s.t.Log("roll back")
-	s.log = ""
-	output, ok := s.attempt(s.repository, "rollback", "--to-desired-revision", revision, "--reason", "broken", "--converge", "--yes")
-	if !ok {
-		s.checkFailure(output, slices.DeleteFunc(turns, turn.isMistake))
-		return
-	}
-	s.followAdvice(output)
-	for _, kept := range keptForGit.FindAllStringSubmatch(output, -1) { // the source branch still has the move
-		s.tolerated = append(s.tolerated, kept[1]+" "+kept[2]+": is left behind")
-	}
-	live := s.observe()
-	for name, o := range installed {
-		if isHookObject(o) && o.GetKind() != "ConfigMap" && o.GetKind() != "Secret" { // a rollback runs no other upgrade hooks
-			installed[name] = live[name]
-		}
-	}
-	maps.DeleteFunc(installed, func(_ string, o *unstructured.Unstructured) bool { return o == nil })
-	s.checkObjects(first, installed)
-	s.checkSettled("converge", "--authored=false", "--yes")
 }
