@@ -46,7 +46,7 @@ func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructur
 			refusal = &driver.Error{Op: "delete " + id.String(), Fix: "correct that Unit first",
 				Detail: "it may have moved to " + f.describe(n) + ", which cannot be rendered: " + err.Error()}
 			continue
-		case cluster.IsServerError(err) && f.mayReceive(ctx, n, id):
+		case cluster.IsServerError(err) && (f.mayReceive(ctx, n, id) || isPublishedChartFor(ctx, n, id)):
 			refusal = &driver.Error{Op: "delete " + id.String(), Fix: "run again",
 				Detail: "it may have moved to " + f.describe(n) + ", whose objects could not be read: " + err.Error()}
 			continue
@@ -60,16 +60,22 @@ func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructur
 }
 
 // mayReceive reports whether an object may have moved to a neighbor whose objects are unknown: that is the successor in a change of kind,
-// or its files have the object's name. A neighbor with a namespace of its own must name the object's too. Otherwise one broken preview
-// would stop the teardown of all others, which have the same chart.
+// or its files have the object's name.
 func (f *Finder) mayReceive(ctx context.Context, n driver.Neighbor, id manifest.ID) bool {
-	if n.Name == f.unit.QualifiedName {
-		return true
-	}
+	return n.Name == f.unit.QualifiedName || (mayUseNamespace(ctx, n, id) && mayName(ctx, n, id.Name))
+}
+
+// isPublishedChartFor reports whether a neighbor deploys a published chart to the namespace of an object. Git has none of its names.
+func isPublishedChartFor(ctx context.Context, n driver.Neighbor, id manifest.ID) bool {
+	return !n.Spec.Get("chart").IsNull() && mayUseNamespace(ctx, n, id)
+}
+
+// mayUseNamespace reports whether a neighbor may deploy to the namespace of an object. One with a namespace of its own must name it. Otherwise
+// one broken preview would stop the teardown of all others, which have the same chart.
+func mayUseNamespace(ctx context.Context, n driver.Neighbor, id manifest.ID) bool {
 	namespace := cmp.Or(n.Spec.Get("namespace").Str(), n.Spec.Path("delivery", "namespace").Str(), n.Spec.Path("materialize", "namespace").Str())
 	isUnknown := namespace == "" || namespace == expression.Placeholder
-	mayBeInNamespace := id.Namespace == "" || isUnknown || n.Mentions(ctx, id.Namespace)
-	return mayBeInNamespace && mayName(ctx, n, id.Name)
+	return id.Namespace == "" || isUnknown || n.Mentions(ctx, id.Namespace)
 }
 
 // mayName reports whether a neighbor's files have a name, or both parts from which a template builds it. One part must have the hyphen, as

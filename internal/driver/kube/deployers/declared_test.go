@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
@@ -140,6 +141,27 @@ func TestReceiverThatCannotBeRendered(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: want %q, got %q", name, c.want, got)
+		}
+	}
+}
+
+func TestPublishedChartThatCannotBeAsked(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		namespace string
+		failure   error
+		fails     bool
+	}{
+		"its server fails":      {"shop", kubetest.ErrInternal, true},
+		"in another namespace":  {"team", kubetest.ErrInternal, false},
+		"it cannot be rendered": {"shop", &driver.RenderingError{Err: errors.New("the chart is broken")}, false},
+	} {
+		f := newFixture(t, nil)
+		f.neighbors = f.neighbor("db", driver.NeighborPending, "", "", c.failure)
+		f.neighbors[0].Spec = f.neighbors[0].Spec.With("chart", document.NewMap(document.NewField("name", document.NewString("db"))))
+		f.neighbors[0].Mentions = func(_ context.Context, word string) bool { return word == c.namespace }
+		if _, err := f.finder().ReasonToKeep(t.Context(), f.live(settings), f.neighbors, func(string, ...any) {}); (err != nil) != c.fails {
+			t.Errorf("%s: want a failure: %t, got %v", name, c.fails, err)
 		}
 	}
 }
