@@ -77,8 +77,9 @@ func (l *logs) fetch(ctx context.Context, w workload, c *container) error {
 		return errors.New("the repository is public")
 	}
 	run := c.run()
-	previous := c.isRunning() && c.LastTerminationState.Terminated != nil
-	if previous {
+	// A waiting container may have started again since its status was written. Its crashed run is the previous one in both cases.
+	previous := c.State.Terminated == nil && c.LastTerminationState.Terminated != nil
+	if previous && c.isRunning() {
 		run.restarts--
 	}
 	if l.latest[w.id].run == run {

@@ -117,13 +117,18 @@ func (r *replay) list(_ context.Context, kind schema.GroupVersionResource, _ str
 	return list, nil
 }
 
-// podLog returns a line that names the requested run of a container.
+// podLog returns a line that names the requested run of a container. A status may lag, so a waiting container has started again, and has
+// printed nothing yet.
 func (r *replay) podLog(_ context.Context, pod *corev1.Pod, o *corev1.PodLogOptions) ([]byte, error) {
 	if r.log != "" {
 		return []byte(r.log), nil
 	}
-	run := lists.Find(containersOf(pod), func(c container) bool { return c.Name == o.Container }).RestartCount + 1
-	if o.Previous {
+	c := lists.Find(containersOf(pod), func(c container) bool { return c.Name == o.Container })
+	run := c.RestartCount + 1
+	switch waits := c.State.Waiting != nil; {
+	case waits && !o.Previous:
+		return nil, r.fails["log"]
+	case !waits && o.Previous:
 		run--
 	}
 	return fmt.Appendf(nil, "output of %s in run %d, %d lines\n", o.Container, run, *o.TailLines), r.fails["log"]
