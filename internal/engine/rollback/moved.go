@@ -30,7 +30,9 @@ func (b *Builder) checkMovedObjects() error {
 	}
 	together := remedy.Remedy{Operation: remedy.Rollback, Environment: b.scope.Environment, Revision: report.Abbreviate(b.Target.Revision()),
 		Reason: b.request.Reason, Converges: true}
-	isDeleted := func(name string) bool { return b.current.Unit(name) == nil || b.current.Unit(name).Metadata.Deletion != nil }
+	isDeleted := func(name string) bool {
+		return b.current.Unit(name) == nil || b.current.Unit(name).Metadata.Deletion != nil
+	}
 	if !slices.ContainsFunc(givers, isDeleted) { // only a full rollback brings a Unit back
 		together.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(b.request.Units, givers))))
 	}
