@@ -44,13 +44,9 @@ func TestFormLeadsOutOfDeadEnds(t *testing.T) {
 			i.Do("live dev/orders v1 input=moved")
 		},
 		"an edited var file": func(i *incident) {
-			i.Do("release orders v2; deploy dev; zone prod/orders b; push")
+			i.Do("share orders; " + release + "; release orders v2; deploy dev; zone prod/orders b; push")
 			i.run(formOf("promote", "service=orders", "from=dev@last"))
-			steps := i.stepsFrom("To deploy a value in one step", "plan-promotion")
-			i.Do("zone prod/orders a; var prod/orders size 2; push")
-			i.take(steps)
-			i.take(i.stepsFrom("To release exactly this plan", "promote"))
-			i.Do("live prod/orders v1 input=v1 size=2")
+			i.Do("live prod/orders v1 input=v1 linked=v1 shared=v1 zone=b")
 		},
 		"a template that no longer fits a held Stack": func(i *incident) {
 			i.Do("hold -e prod --service blog --reason errors; unset template spec.unitTemplates.web; release shop v2; deploy dev")
