@@ -15,7 +15,8 @@ func delayedUnits(view *environment.View, partition string) []desired.Declaratio
 	return slices.DeleteFunc(desired.DelayedDeclarations(view.State), func(d desired.Declaration) bool {
 		inPartition := partition == "" || d.Canonical.Metadata.Partition() == partition
 		hold := origins.Hold(d.Name())
-		return !inPartition || hold.Restored() || (hold.Frozen() && !origins.Unfinished(d.Name()))
+		isHeld := hold.Restored() || (hold.Frozen() && !origins.Unfinished(d.Name()))
+		return !inPartition || isHeld
 	})
 }
 

@@ -98,7 +98,8 @@ func (p *publication) lockDependents(view *environment.View, c *desired.Candidat
 			_, changes := slices.BinarySearch(edited, name)
 			u := next.Unit(name)
 			stays := u != nil && u.Metadata.Deletion == nil
-			if changes && name != dependency && stays && p.locked[name].Pruning == nil {
+			isChangedDependent := changes && name != dependency
+			if isChangedDependent && stays && p.locked[name].Pruning == nil {
 				p.locked[name] = p.locked[dependency].behind(dependency)
 			}
 		}

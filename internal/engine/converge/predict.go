@@ -209,7 +209,10 @@ func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string
 // followsDelivery reports whether external manifests wait for a Unit that the run deploys. That need not be their own producer, if they give
 // an object to another Unit. u may be nil.
 func followsDelivery(u *observed.Unit, d desired.Decision, acts map[string][]report.PlannedAction) bool {
-	return u != nil && u.DeliveredExternally() && len(d.Waits) > 0 && len(acts[d.Waits[0].Producer]) > 0
+	if u == nil || !u.DeliveredExternally() {
+		return false
+	}
+	return len(d.Waits) > 0 && len(acts[d.Waits[0].Producer]) > 0
 }
 
 // followReason says why a Unit with a current document may run after one of its producers.

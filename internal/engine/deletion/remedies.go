@@ -16,7 +16,8 @@ func DropRemedy(view *environment.View, unit string) []remedy.Remedy {
 	metadata := view.State.Unit(unit).Metadata
 	receipt, err := view.State.LastReceipt(unit)
 	needed := metadata.Owner != nil || len(teardown.Blockers(view.State, unit)) > 0
-	if err != nil || receipt != nil || needed || view.State.Unit(unit).DeliveredExternally() {
+	mayBeDeployed := err != nil || receipt != nil || view.State.Unit(unit).DeliveredExternally()
+	if mayBeDeployed || needed {
 		return nil
 	}
 	return []remedy.Remedy{Request{Kind: "Unit", Name: unit, UID: metadata.UID}.remedy(view, remedy.StopManaging)}

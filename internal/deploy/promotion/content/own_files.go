@@ -106,7 +106,8 @@ func (d *draft) neededFiles(ctx context.Context, u *unit, revision string, own [
 	isNew := d.origin(u.formerName()).Files == "" && !d.files.Exist(ctx, &resource.Source{Path: source.Path}, revision)
 	return slices.DeleteFunc(slices.Clone(own), func(file string) bool {
 		inDirectory := strings.HasPrefix(file, path.Clean(source.Path)+"/")
-		isNeeded := settings[file] || isNew || (lacksInputs && !inDirectory)
+		isMissingInput := lacksInputs && !inDirectory
+		isNeeded := settings[file] || isNew || isMissingInput
 		return !isNeeded || commit.BlobID(file) != ""
 	})
 }

@@ -22,7 +22,8 @@ func patch(current, before, after string) (patched string, applies bool) {
 		}
 		kept := h.old.positions(inOursOfOld)
 		hasAdded := len(h.next.positions(inOursOfNext)) == h.next.size()
-		if hasAdded && len(kept) == 0 && (h.next.size() > 0 || !ours.setsAny(old, h.old)) {
+		keepsRemovedName := h.next.size() == 0 && ours.setsAny(old, h.old)
+		if hasAdded && len(kept) == 0 && !keepsRemovedName {
 			continue
 		}
 		at := insertionPoint(inOursOfOld, h.old.start)

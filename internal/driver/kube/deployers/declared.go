@@ -88,7 +88,11 @@ func mayName(ctx context.Context, n driver.Neighbor, name string) bool {
 			continue
 		}
 		head, tail := name[:i], name[i+1:]
-		if (head == release && has(tail)) || (has("-"+tail) && has(head)) || (has(head+"-") && has(tail)) {
+		hasPrefix := head == release || has(head+"-")
+		if hasPrefix && has(tail) {
+			return true
+		}
+		if hasSuffix := has("-" + tail); hasSuffix && has(head) {
 			return true
 		}
 	}
