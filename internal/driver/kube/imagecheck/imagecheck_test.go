@@ -40,3 +40,25 @@ func TestIsPrecedent(t *testing.T) {
 		}
 	}
 }
+
+func TestCheck(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		entry, previous, next string
+		hasPrecedent          bool
+		want                  string
+	}{
+		"its container runs another image": {"worker", "db worker", "db renamed", true, "Pod p1 would run another"},
+		"its container is removed":         {"worker", "db worker", "db", false, ""},
+		"it was missing before":            {"worker", "db", "db", false, ""},
+		"a new entry":                      {"web", "db", "db", false, "it is missing"},
+		"a new entry with a precedent":     {"web", "db", "db", true, ""},
+	} {
+		next := release(t, "worker", c.next)
+		next.Images[0].Missing, next.Images[0].Problem = true, "it is missing"
+		err := next.Check(release(t, c.entry, c.previous), func(string) (bool, error) { return c.hasPrecedent, nil })
+		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: want the error %q, got %v", name, c.want, err)
+		}
+	}
+}
