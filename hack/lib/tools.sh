@@ -199,7 +199,7 @@ download_tofu() {
     if [ ! -x "$bin/tofu" ]; then
         echo "downloading OpenTofu $OPENTOFU_VERSION" >&2
         mkdir -p "$bin"
-        go run ./internal/driver/terraform/install/gettofu -mirror "${GITOPSCTR_TEST_TOFU_MIRROR:-}" -key "${GITOPSCTR_TEST_TOFU_KEY:-}" \
+        go run ./internal/driver/terraform/download/gettofu -mirror "${GITOPSCTR_TEST_TOFU_MIRROR:-}" -key "${GITOPSCTR_TEST_TOFU_KEY:-}" \
             "$OPENTOFU_VERSION" "$bin/tofu" || {
             echo "OpenTofu could not be downloaded: install OpenTofu, Terraform or micromamba" >&2
             return 1

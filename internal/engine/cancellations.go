@@ -6,7 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 )
 
 // OfferCancellations gives each Unit whose teardown was blocked or has failed the remedy that cancels its deletion, if that is still
@@ -26,9 +26,9 @@ func (e *Engine) OfferCancellations(ctx context.Context, run *report.Run) {
 		switch {
 		case !staysMarked(u):
 		case u.HasLockedState():
-			run.Units[i].Remedies = slices.Concat(u.Remedies, teardown.CancelRemedy(view.State, u.Unit))
+			run.Units[i].Remedies = slices.Concat(u.Remedies, finalizer.CancelRemedy(view.State, u.Unit))
 		default:
-			run.Units[i].Remedies = append(teardown.CancelRemedy(view.State, u.Unit), u.Remedies...)
+			run.Units[i].Remedies = append(finalizer.CancelRemedy(view.State, u.Unit), u.Remedies...)
 		}
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // Apply publishes documents.
@@ -100,7 +100,7 @@ func (e *Engine) withdrawals(ctx context.Context, view *environment.View, units 
 	}
 	var others []string
 	for _, name := range units {
-		if cancel := teardown.CancelRemedy(view.State, name); cancel != nil {
+		if cancel := finalizer.CancelRemedy(view.State, name); cancel != nil {
 			add(", keep its document and cancel the deletion", cancel[0])
 		} else if drop := deletion.DropRemedy(view, name); drop != nil {
 			add(", remove its document and the Unit", drop[0])

@@ -16,17 +16,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/driftrepair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
@@ -113,11 +113,11 @@ type Engine struct {
 	report    operation.Reporter
 	apply     *apply.Operation
 	promote   *promote.Operation
-	gate      *gate.Operation
+	gate      *changegate.Operation
 	plan      *plan.Operation
 	converge  *converge.Operation
 	reconcile *reconcile.Operation
-	repair    *repair.Operation
+	repair    *driftrepair.Operation
 	rollback  *rollback.Operation
 }
 
@@ -177,7 +177,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Settings: c.Settings, Environments: e.environments, Root: e.root, Repository: repository, Emit: e.emit, Analyzer: e.analyzer,
 		ForeignEdits: inputs.NewForeignEdits(newComparer()), NewComparer: newComparer,
 		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.UnpublishedDocuments {
-			return release.Unpublished(ctx, e.apply.Builder.Trial(), view, commit)
+			return releaselookup.Unpublished(ctx, e.apply.Builder.Trial(), view, commit)
 		},
 		NewCounterpartFinder: func(ctx context.Context, revision string) observed.CounterpartFinder {
 			return e.newDocumentReader(e.emit).NewCounterpartFinder(ctx, revision)

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -21,7 +21,7 @@ func (s *site) merge(out operation.Outcome) {
 	p := out.Publication
 	gittest.Run(s.t, s.clone, "fetch", "--quiet", "origin", p.CandidateRef)
 	gittest.Run(s.t, s.clone, "checkout", "--quiet", p.Revision)
-	if err := s.engine().CheckCandidate(s.t.Context(), gate.CandidateCheck{Head: p.Revision, Base: out.Run.DesiredRevision}); err != nil {
+	if err := s.engine().CheckCandidate(s.t.Context(), changegate.CandidateCheck{Head: p.Revision, Base: out.Run.DesiredRevision}); err != nil {
 		s.t.Fatal(err)
 	}
 	gittest.Run(s.t, s.clone, "push", "--quiet", "origin", "HEAD:"+p.TargetRef)

@@ -7,25 +7,25 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/changelog"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/deployedcommits"
+	"github.com/gitopsctr/gitopsctr/internal/engine/driftrepair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/edits"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
-	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/engine/status"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -37,7 +37,7 @@ type (
 		Shards(ctx context.Context, r apply.Request, n int) ([][]string, error)
 	}
 	candidates interface {
-		CheckCandidate(context.Context, gate.CandidateCheck) error
+		CheckCandidate(context.Context, changegate.CandidateCheck) error
 		EnvironmentBehind(ctx context.Context, branch string) (name, revision string, err error)
 	}
 	driverCalls interface {
@@ -45,9 +45,9 @@ type (
 		Verify(context.Context, reconcile.VerifyRequest) (operation.Outcome, error)
 	}
 	rollbacks interface {
-		Releases(ctx context.Context, r rollback.Request, limit int) ([]timeline.Event, error)
+		Releases(ctx context.Context, r rollback.Request, limit int) ([]releasenotes.Event, error)
 		SourceCommit(context.Context, rollback.Request) (string, error)
-		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]timeline.Event, error)
+		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]releasenotes.Event, error)
 	}
 	holding interface {
 		Hold(context.Context, hold.Request) (operation.Outcome, error)
@@ -59,11 +59,11 @@ type (
 		ResolveOpaqueUnit(context.Context, deletion.ResolveOpaqueRequest) (operation.Outcome, error)
 	}
 	recoveries interface {
-		RecoverLeases(context.Context, recovery.RecoverLeasesRequest) (operation.Outcome, error)
-		RecoverEffectLease(context.Context, recovery.RecoverRequest) (string, error)
-		ConfirmRecovery(context.Context, recovery.ConfirmRecoveryRequest) (string, error)
-		UnlockState(context.Context, recovery.StateRequest) (operation.Outcome, error)
-		PushUnsavedState(context.Context, recovery.StateRequest) (operation.Outcome, error)
+		RecoverLeases(context.Context, unblock.RecoverLeasesRequest) (operation.Outcome, error)
+		RecoverEffectLease(context.Context, unblock.RecoverRequest) (string, error)
+		ConfirmRecovery(context.Context, unblock.ConfirmRecoveryRequest) (string, error)
+		UnlockState(context.Context, unblock.StateRequest) (operation.Outcome, error)
+		PushUnsavedState(context.Context, unblock.StateRequest) (operation.Outcome, error)
 	}
 )
 
@@ -74,7 +74,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.Setup = &setup.Operation{Store: e.store, Work: e.work, Root: e.root, Directory: e.Directory, Drivers: e.Drivers, Validator: e.validator(),
 		EnvironmentNames: e.Checkout.EnvironmentNames}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
-	describer := &timeline.Describer{Environments: envs, Runner: e.runner}
+	describer := &releasenotes.Describer{Environments: envs, Runner: e.runner}
 	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	restorer := rollback.Preparer{Store: e.store, Runner: e.runner}
 
@@ -82,7 +82,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	forecaster := &forecast.Operation{Environments: envs, Apply: applier, Runner: e.runner, Timeline: describer, Report: e.report}
 	promoter := &promote.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Report: e.report,
 		Sources: sourceenv.Reader{Store: e.store, Emit: e.emit}}
-	gatekeeper := &gate.Operation{Environments: envs, Apply: applier, Promote: promoter, Rollbacks: restorer, Report: e.report}
+	gatekeeper := &changegate.Operation{Environments: envs, Apply: applier, Promote: promoter, Rollbacks: restorer, Report: e.report}
 	converger := &converge.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Promote: promoter, Gate: gatekeeper,
 		Runner: e.runner, Timeline: describer, Confirm: confirm, Report: e.report}
 	roller := &rollback.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Converge: converger, Rollbacks: restorer,
@@ -93,10 +93,10 @@ func (e *Engine) wire(documents *builder.Reader) {
 	reconciler := &reconcile.Operation{Environments: envs, Apply: applier, Runner: e.runner, Confirm: confirm, Report: e.report}
 	reader := &status.Reader{Reader: &inspect.Reader{Describer: describer, Reviews: e.changes.Reviews}, Apply: applier, Promote: promoter, Root: e.root}
 
-	e.repair = &repair.Operation{Environments: envs, Converge: converger, Reconcile: reconciler}
+	e.repair = &driftrepair.Operation{Environments: envs, Converge: converger, Reconcile: reconciler}
 	e.deletions = &deletion.Operation{Environments: envs, Apply: applier, Runner: e.runner, Analyzer: e.analyzer, Confirm: confirm, Report: e.report}
 	e.holding = &hold.Operation{Environments: envs, Apply: applier, Runner: e.runner, Status: reader, Report: e.report}
-	e.recoveries = &recovery.Operation{Environments: envs, Runner: e.runner, Reconcile: reconciler, Status: reader, Report: e.report}
+	e.recoveries = &unblock.Operation{Environments: envs, Runner: e.runner, Reconcile: reconciler, Status: reader, Report: e.report}
 	e.Services = &ServiceSelector{environments: envs, apply: applier.Trial(), promote: promoter, forecast: forecaster, withReview: e.withReview}
 	e.Inspect, e.Stages = reader, stages
 	e.apply, e.promote, e.converge = applier, promoter, converger
@@ -165,8 +165,8 @@ func (e *Engine) fetchMergeTarget(ctx context.Context, branch string) bool {
 }
 
 // Changelog returns the source commits that a converge has brought to its environment, or taken out of it.
-func (e *Engine) Changelog(ctx context.Context, r changelog.Request) (report.Changelog, error) {
-	op := changelog.Operation{Environments: e.environments, Builder: e.apply.Builder.Trial()}
+func (e *Engine) Changelog(ctx context.Context, r deployedcommits.Request) (report.Changelog, error) {
+	op := deployedcommits.Operation{Environments: e.environments, Builder: e.apply.Builder.Trial()}
 	return op.Read(ctx, r)
 }
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -15,16 +15,16 @@ import (
 // Enforce sets the review options of a run in the named environment; call it before an operation. The options add to the
 // environment's policy, which always applies.
 //
-// It returns review.ErrNothingBlocked if the user passes approval codes that nothing would check. Codes are checked if the
+// It returns planreview.ErrNothingBlocked if the user passes approval codes that nothing would check. Codes are checked if the
 // options or the policy ask for approvals, or if a code names a Unit that adopts existing resources or whose promotion was blocked.
-func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy) error {
+func (e *Engine) Enforce(ctx context.Context, name string, options planreview.Policy) error {
 	if options.PullRequests == nil {
 		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: name, Directory: e.work.Home(), Pause: pause.For,
 			Log: func(text string) { e.emit(report.Problem{Severity: report.Notice, Message: text}) }}.ReviewedPlans("")
 	}
 	// Without that workflow, a job of the team's own may deploy the merge of a plan that looks like a trial.
 	if notify.HasGeneratedWorkflow(e.Checkout.Root()) {
-		options.PullRequests = review.WithoutTrials(options.PullRequests)
+		options.PullRequests = planreview.WithoutTrials(options.PullRequests)
 	}
 	e.runner.Review = options
 	if len(options.Approvals) == 0 || options.TakesApprovals() {
@@ -49,7 +49,7 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 	if policy.ApprovesAdoption(e.runner.Drivers, view.State) || options.ApprovesPromotion(view) {
 		return nil
 	}
-	return review.ErrNothingBlocked
+	return planreview.ErrNothingBlocked
 }
 
 // remoteForge opens the forge that hosts the remote.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
@@ -46,7 +46,7 @@ func TestPolicyFindsReviewsOnTheForge(t *testing.T) {
 
 	e := s.engine()
 	e.changes.OpenForge = func(string, string) (publish.Forge, error) { return open() }
-	check(e.Enforce(t.Context(), "dev", review.Policy{}))
+	check(e.Enforce(t.Context(), "dev", planreview.Policy{}))
 	_, err = e.Converge(t.Context(), converge.Request{ApplyRequest: s.request("HEAD")})
 	check(err)
 	s.wantLive("reviewed", "web")

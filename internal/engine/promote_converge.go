@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
@@ -22,20 +22,20 @@ import (
 // plan as its review. If the run already has a reviewed plan, it uses that one and does not plan again. In a terminal, it asks
 // nothing if the plan needs an approval code that the run lacks.
 func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, confirm func(context.Context) error) (operation.Outcome, error) {
-	e.runner.Review.Mode = review.Require
+	e.runner.Review.Mode = planreview.Require
 	r = e.withReview(r)
 	if len(r.Reviewed) > 0 {
 		if err := confirm(ctx); err != nil {
 			return operation.Outcome{}, e.refusePromotion(ctx, r, slices.Sorted(maps.Keys(r.Reviewed[0].Units)), err)
 		}
-		return e.promoteReviewed(ctx, r, e.runner.NewShown(review.OnlyLosses)) // that plan is not on the screen
+		return e.promoteReviewed(ctx, r, e.runner.NewShown(planreview.OnlyLosses)) // that plan is not on the screen
 	}
 	plan := r
 	plan.Plan = true
 	plan.BeforePublication = true
 	for {
 		if e.ConfirmPlans != nil {
-			plan.Shown = e.runner.NewShown(review.AllChanges)
+			plan.Shown = e.runner.NewShown(planreview.AllChanges)
 			plan.Shown.Streamed = true
 		}
 		planned, err := e.Promote(ctx, plan)
@@ -98,7 +98,7 @@ func (e *Engine) overtaken(ctx context.Context, planned report.Run) ([]string, e
 }
 
 // promoteReviewed publishes and deploys the promotion that the request's reviewed plan shows.
-func (e *Engine) promoteReviewed(ctx context.Context, r promote.Request, shown *review.Shown) (operation.Outcome, error) {
+func (e *Engine) promoteReviewed(ctx context.Context, r promote.Request, shown *planreview.Shown) (operation.Outcome, error) {
 	r.Deploys = true
 	published, err := e.Promote(ctx, r)
 	if err != nil || published.Deployment == nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -59,19 +59,19 @@ func (s *system) wantDeployable() {
 	s.wantLive(values{"net": "v1", "app": "net-1"})
 }
 
-func (s *system) recoverLeases(r recovery.RecoverLeasesRequest) (operation.Outcome, error) {
+func (s *system) recoverLeases(r unblock.RecoverLeasesRequest) (operation.Outcome, error) {
 	r.Target = dev
 	return s.open().RecoverLeases(s.t.Context(), r)
 }
 
 func (s *system) confirmRecovery(unit string) error {
-	_, err := s.open().ConfirmRecovery(s.t.Context(), recovery.ConfirmRecoveryRequest{Target: dev, Unit: unit})
+	_, err := s.open().ConfirmRecovery(s.t.Context(), unblock.ConfirmRecoveryRequest{Target: dev, Unit: unit})
 	return err
 }
 
 func TestRecoverReleasesOnlyLeasesOfFinishedRuns(t *testing.T) {
 	t.Parallel()
-	type request = recovery.RecoverLeasesRequest
+	type request = unblock.RecoverLeasesRequest
 	net := []string{"net"}
 	for name, test := range map[string]struct {
 		failure error
@@ -113,7 +113,7 @@ func TestConfirmationNamesItsUserWithoutAURL(t *testing.T) {
 	t.Parallel()
 	s, _ := failedSystem(t, withLeases, errToolKilled)
 	s.config.Controller.By = report.Actor{Name: "operator", Run: "https://forge.test/acme/shop/actions/runs/2"}.String()
-	out := s.must(s.recoverLeases(recovery.RecoverLeasesRequest{Units: []string{"net"}, Stopped: true}))
+	out := s.must(s.recoverLeases(unblock.RecoverLeasesRequest{Units: []string{"net"}, Stopped: true}))
 	if got := out.Run.Units[0].Reason.String(); !strings.HasSuffix(got, "as confirmed by operator") {
 		t.Errorf("want the user's name at the end, got %q", got)
 	}
@@ -127,12 +127,12 @@ func TestEffectLeaseIsRecoveredOnlyWithItsToken(t *testing.T) {
 		t.Fatalf("the error names no recovery command: %s", remedy)
 	}
 	release := func(token string) (string, error) {
-		return s.open().RecoverEffectLease(t.Context(), recovery.RecoverRequest{Target: dev, Unit: "net", UID: command[1], Token: token})
+		return s.open().RecoverEffectLease(t.Context(), unblock.RecoverRequest{Target: dev, Unit: "net", UID: command[1], Token: token})
 	}
 	_, err := release("lease-of-another-run")
 	wantError(t, err, command[0])
 	wantError(t, s.confirmRecovery("net"), "needs no state recovery, but is leased")
-	if _, err := s.recoverLeases(recovery.RecoverLeasesRequest{Stopped: true}); !errors.As(err, new(*operation.UsageError)) {
+	if _, err := s.recoverLeases(unblock.RecoverLeasesRequest{Stopped: true}); !errors.As(err, new(*operation.UsageError)) {
 		t.Errorf("want a usage error for a confirmation without Units, got %v", err)
 	}
 	s.wantBlocked()
@@ -167,11 +167,11 @@ func TestUnsavedStateBlocksUntilRecoveryIsConfirmed(t *testing.T) {
 func TestRecoverWithoutLeasesReleasesOnlyUnsavedState(t *testing.T) {
 	t.Parallel()
 	s, _ := failedSystem(t, withoutLeases, errUnsavedState)
-	_, err := s.recoverLeases(recovery.RecoverLeasesRequest{Units: []string{"net"}, Stopped: true})
+	_, err := s.recoverLeases(unblock.RecoverLeasesRequest{Units: []string{"net"}, Stopped: true})
 	wantError(t, err, "no lease branch")
-	_, err = s.open().RecoverEffectLease(t.Context(), recovery.RecoverRequest{Target: dev, Unit: "net"})
+	_, err = s.open().RecoverEffectLease(t.Context(), unblock.RecoverRequest{Target: dev, Unit: "net"})
 	wantError(t, err, "no lease branch")
 	s.wantBlocked()
-	s.must(s.recoverLeases(recovery.RecoverLeasesRequest{Units: []string{"net"}, StateRecovered: true}))
+	s.must(s.recoverLeases(unblock.RecoverLeasesRequest{Units: []string{"net"}, StateRecovered: true}))
 	s.wantDeployable()
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -102,7 +102,7 @@ func (s *ServiceSelector) ForVerify(ctx context.Context, r *reconcile.VerifyRequ
 }
 
 // ForRecovery selects among the desired Units.
-func (s *ServiceSelector) ForRecovery(ctx context.Context, r *recovery.RecoverLeasesRequest, names []string) error {
+func (s *ServiceSelector) ForRecovery(ctx context.Context, r *unblock.RecoverLeasesRequest, names []string) error {
 	return s.expand(ctx, names, &r.Members, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
 }
 

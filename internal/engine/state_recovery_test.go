@@ -16,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -136,11 +136,11 @@ func TestOnlyTheRecordedStateIsPushed(t *testing.T) {
 				}
 				return slices.Clone(c.artifacts), c.listing
 			}
-			notes := s.must(s.open().PushUnsavedState(t.Context(), recovery.StateRequest{Target: dev, Unit: "net", Dry: true})).Effects.Notes
+			notes := s.must(s.open().PushUnsavedState(t.Context(), unblock.StateRequest{Target: dev, Unit: "net", Dry: true})).Effects.Notes
 			if doubts := len(notes) > 1; doubts != (c.doubt != "") || !strings.Contains(strings.Join(notes, " "), c.doubt) {
 				t.Errorf("want the doubt %q in the preview, got %q", c.doubt, notes)
 			}
-			request := recovery.StateRequest{Target: dev, Unit: "net"}
+			request := unblock.StateRequest{Target: dev, Unit: "net"}
 			run := s.must(s.open().PushUnsavedState(t.Context(), request)).Run
 			if diff := cmp.Diff(c.calls, tool.calls) + cmp.Diff(c.offers, offered(run)); diff != "" {
 				t.Errorf("calls and remedies (-want +got):\n%s", diff)

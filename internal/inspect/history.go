@@ -6,14 +6,14 @@ import (
 	"math"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // History lists up to limit commits of the desired branch, newest first. With a Unit, it lists those that changed its document.
-func (r *Reader) History(ctx context.Context, t environment.Target, unit string, limit int) ([]timeline.Event, error) {
+func (r *Reader) History(ctx context.Context, t environment.Target, unit string, limit int) ([]releasenotes.Event, error) {
 	s, err := r.Environments.Open(ctx, t)
 	if err != nil {
 		return nil, err
@@ -45,7 +45,7 @@ const RecentCommits = 500
 // searchHistory returns up to limit events of the desired branch, newest first. It starts at the commit from, and looks at no more than
 // depth commits. If unit is not "", it returns only the events that changed that Unit. truncated reports that the search ended before
 // it reached limit or the first commit.
-func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, depth int) (events []timeline.Event, truncated bool, err error) {
+func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, depth int) (events []releasenotes.Event, truncated bool, err error) {
 	for e, err := range r.Events(ctx, from) {
 		if err != nil {
 			return events, false, err
@@ -67,7 +67,7 @@ func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, de
 // LastChanges returns the changes of a Unit within the last RecentCommits commits. If there are none, it searches further back for the
 // most recent one. receipt may be nil.
 func (r *Reader) LastChanges(ctx context.Context, view *environment.View, u *observed.Unit,
-	receipt *observed.Receipt) (events []timeline.Event, truncated bool, err error) {
+	receipt *observed.Receipt) (events []releasenotes.Event, truncated bool, err error) {
 	from := view.Desired.Revision()
 	events, truncated, err = r.searchHistory(ctx, from, u.Name, lastEvents, RecentCommits)
 	if err != nil || len(events) > 0 {

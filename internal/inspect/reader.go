@@ -3,14 +3,14 @@ package inspect
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A Reader inspects the environments of one checkout. It reads each branch at most once and writes nothing.
 type Reader struct {
-	*timeline.Describer
+	*releasenotes.Describer
 	// Reviews returns the open pull requests into a desired branch, by candidate branch.
 	Reviews func(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error)
 }

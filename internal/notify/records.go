@@ -7,16 +7,16 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
 )
 
 // ReviewedPlans returns the review records in the plan comments of merged pull requests. It trusts the job's token, the
 // token's user or App, and the given author. It makes no request until it is used.
-func (n Notifier) ReviewedPlans(author string) review.PullRequests {
+func (n Notifier) ReviewedPlans(author string) planreview.PullRequests {
 	n.Open = sync.OnceValues(n.Open)
-	return &planComments{notifier: n, author: author, known: map[int]review.PullRequest{}}
+	return &planComments{notifier: n, author: author, known: map[int]planreview.PullRequest{}}
 }
 
 // planComments reads review records from the plan comments of merged pull requests, and caches them by pull request.
@@ -24,20 +24,20 @@ type planComments struct {
 	notifier Notifier
 	author   string
 	trusted  comments.Trusted // nil until the token's account is known
-	known    map[int]review.PullRequest
+	known    map[int]planreview.PullRequest
 }
 
-// Merged implements review.PullRequests.
-func (c *planComments) Merged(ctx context.Context, commit, branch string) (review.PullRequest, error) {
+// Merged implements planreview.PullRequests.
+func (c *planComments) Merged(ctx context.Context, commit, branch string) (planreview.PullRequest, error) {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	repo, err := c.notifier.Open()
 	if err != nil {
-		return review.PullRequest{}, fmt.Errorf("%w: %w", review.ErrNoForge, err)
+		return planreview.PullRequest{}, fmt.Errorf("%w: %w", planreview.ErrNoForge, err)
 	}
 	merge, err := repo.Merges.Find(ctx, commit, branch)
 	if err != nil {
-		return review.PullRequest{}, needsPermission(err, "pull-requests: read")
+		return planreview.PullRequest{}, needsPermission(err, "pull-requests: read")
 	}
 	pull, cached := c.known[merge.Number]
 	if merge.Number == 0 || cached {
@@ -52,8 +52,8 @@ func (c *planComments) Merged(ctx context.Context, commit, branch string) (revie
 }
 
 // read returns a merged pull request with its review record. If it has no valid record, its Problem gives the reason.
-func (c *planComments) read(ctx context.Context, repo *forge.Repository, merge forge.Merge) (review.PullRequest, error) {
-	pull := review.PullRequest{Number: merge.Number}
+func (c *planComments) read(ctx context.Context, repo *forge.Repository, merge forge.Merge) (planreview.PullRequest, error) {
+	pull := planreview.PullRequest{Number: merge.Number}
 	if c.trusted == nil {
 		account, err := repo.Account(ctx)
 		if err != nil {

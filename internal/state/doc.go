@@ -10,6 +10,6 @@
 //   - origin says where each Unit comes from and what may change it. It combines holds, references and promotionrecord, which store
 //     those facts, and trailers, which reads commit messages.
 //   - lease locks a Unit while its driver runs, and pins keeps source commits reachable.
-//   - selection decides which Units belong to a request, and teardown when a Unit may be destroyed.
+//   - selection decides which Units belong to a request, and finalizer when a Unit may be destroyed.
 //   - unitresult turns the statuses of Units into results for a report.
 package state

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -129,11 +129,11 @@ func (r *repository) planWithoutImports(imports int) string {
 	r.t.Helper()
 	file := r.planFile()
 	r.contains(r.preview(0, "--out", file), fmt.Sprint(imports, " to import"))
-	records, err := review.ReadFiles("", []string{file}, "dev")
+	records, err := planreview.ReadFiles("", []string{file}, "dev")
 	check(r.t, err)
 	unit := records[0].Units["app"]
 	unit.Changes = slices.DeleteFunc(unit.Changes, func(c changeset.Change) bool { return c.Action == changeset.Import })
 	records[0].Units["app"] = unit
-	check(r.t, review.WriteFile("", file, r.dir, "dev", records[0]))
+	check(r.t, planreview.WriteFile("", file, r.dir, "dev", records[0]))
 	return file
 }

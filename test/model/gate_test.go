@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -71,7 +71,7 @@ func (w *world) checkCandidate(p publish.Publication) error {
 	heads := w.remote.Branches()
 	w.checkOut(p.CandidateRef)
 	return w.start(func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
-		return operation.Outcome{}, e.CheckCandidate(ctx, gate.CandidateCheck{Head: heads[p.CandidateRef], Base: heads[p.TargetRef]})
+		return operation.Outcome{}, e.CheckCandidate(ctx, changegate.CandidateCheck{Head: heads[p.CandidateRef], Base: heads[p.TargetRef]})
 	}, fault{}).err
 }
 
@@ -95,7 +95,7 @@ func TestEveryOperationPassesCheckCandidate(t *testing.T) {
 			p.CandidateRef = "edited"
 			_, err = w.git.Publisher.Publish(t.Context(), p.CandidateRef, edited.Revision(), "")
 			w.check(err)
-			var refused *gate.CandidateContentError
+			var refused *changegate.CandidateContentError
 			if err := w.checkCandidate(p); !errors.As(err, &refused) {
 				t.Errorf("want an edited candidate to be refused, got %v", err)
 			}

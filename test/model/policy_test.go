@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -23,8 +23,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -51,7 +51,7 @@ func (w *world) blocked(unit string, c command) string {
 	return ""
 }
 
-func withOptions(options review.Policy, c command) command {
+func withOptions(options planreview.Policy, c command) command {
 	return func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 		if err := e.Enforce(ctx, "dev", options); err != nil {
 			return operation.Outcome{}, err
@@ -79,8 +79,8 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 			call((*E).Converge, converge.Request{ApplyRequest: old}),
 			call((*E).Converge, converge.Request{ApplyRequest: w.documents(), RepairDrift: true}),
 			call((*E).Converge, converge.Request{ApplyRequest: w.documents(), EqualInputs: "carry"})},
-		"Enforce": {withOptions(review.Policy{Mode: review.Warn}, w.deploy()),
-			withOptions(review.Policy{Approvals: []string{"net:0123456789abcdef"}}, w.deploy())},
+		"Enforce": {withOptions(planreview.Policy{Mode: planreview.Warn}, w.deploy()),
+			withOptions(planreview.Policy{Approvals: []string{"net:0123456789abcdef"}}, w.deploy())},
 		"Reconcile": {replace("net", "id"), call((*E).Reconcile, reconcile.Request{Target: dev, Unit: "net"}),
 			call((*E).Reconcile, reconcile.Request{Target: dev, Unit: "net", Reapply: true})},
 		"Promote":  {call((*E).Promote, promote.Request{From: "dev", To: "prod", Authored: true, SourceDesiredRevision: good}), convergeIn("prod")},
@@ -113,13 +113,13 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 		"Status":             {call((*E).Status, engine.StatusRequest{Target: dev})},
 		"Validate":           {call((*E).Validate, validation.Request{})},
 		"Exec":               {query((*E).Exec, reconcile.ExecRequest{Target: dev, Unit: "net", Invocation: driver.Invocation{Args: []string{"apply"}}})},
-		"RecoverLeases":      {call((*E).RecoverLeases, recovery.RecoverLeasesRequest{Target: dev, Units: []string{"net"}, Stopped: true})},
+		"RecoverLeases":      {call((*E).RecoverLeases, unblock.RecoverLeasesRequest{Target: dev, Units: []string{"net"}, Stopped: true})},
 		"RecoverOpaqueUnit":  {call((*E).RecoverOpaqueUnit, deletion.RecoverOpaqueRequest{Target: dev, Unit: "net", UID: uid})},
 		"ResolveOpaqueUnit":  {call((*E).ResolveOpaqueUnit, deletion.ResolveOpaqueRequest{Target: dev, Unit: "net", UID: uid, Reason: "gone"})},
-		"RecoverEffectLease": {query((*E).RecoverEffectLease, recovery.RecoverRequest{Target: dev, Unit: "net", UID: uid})},
-		"ConfirmRecovery":    {query((*E).ConfirmRecovery, recovery.ConfirmRecoveryRequest{Target: dev, Unit: "net"})},
-		"UnlockState":        {call((*E).UnlockState, recovery.StateRequest{Target: dev, Unit: "net", ID: "1"})},
-		"PushUnsavedState":   {call((*E).PushUnsavedState, recovery.StateRequest{Target: dev, Unit: "net"})},
+		"RecoverEffectLease": {query((*E).RecoverEffectLease, unblock.RecoverRequest{Target: dev, Unit: "net", UID: uid})},
+		"ConfirmRecovery":    {query((*E).ConfirmRecovery, unblock.ConfirmRecoveryRequest{Target: dev, Unit: "net"})},
+		"UnlockState":        {call((*E).UnlockState, unblock.StateRequest{Target: dev, Unit: "net", ID: "1"})},
+		"PushUnsavedState":   {call((*E).PushUnsavedState, unblock.StateRequest{Target: dev, Unit: "net"})},
 		// These neither publish nor open a driver session.
 		"CheckCandidate": nil, "EnvironmentBehind": nil, "EditedSince": nil, "Releases": nil, "ResolveDesired": nil, "RollbackTargets": nil, "Shards": nil,
 		"Changelog": nil, "OfferCancellations": nil, "Close": nil, "Complete": nil, "Redact": nil, "Init": nil, "CreateWorkflow": nil, "SourceCommit": nil,
@@ -154,12 +154,12 @@ func TestNoOperationAppliesABlockedChange(t *testing.T) {
 		}
 	}
 	w.sourceBranch = "old"
-	w.start(withOptions(review.Policy{SourceBranch: "old"}, w.deploy()), fault{})
+	w.start(withOptions(planreview.Policy{SourceBranch: "old"}, w.deploy()), fault{})
 	if diff := cmp.Diff(want, w.cloud.values()); diff != "" {
 		t.Fatalf("a job of another source branch changed the infrastructure (-want +got):\n%s", diff)
 	}
 	w.sourceBranch = ""
-	w.must(withOptions(review.Policy{Approvals: []string{code}}, convergeIn("dev")))
+	w.must(withOptions(planreview.Policy{Approvals: []string{code}}, convergeIn("dev")))
 	w.expect("net", observed.Clean, "v2()", "v2()")
 }
 

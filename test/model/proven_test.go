@@ -14,9 +14,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -350,7 +350,7 @@ func (p *pipeline) nowOrLater(r release) {
 	}
 	request := r.request
 	request.Plan = true
-	j := p.start(enforcing(request.To, review.Policy{Mode: review.Warn}, call((*engine.Engine).Promote, request)), fault{})
+	j := p.start(enforcing(request.To, planreview.Policy{Mode: planreview.Warn}, call((*engine.Engine).Promote, request)), fault{})
 	p.t.Logf("plan %+v for %s: %s, %v", r.changes, request.To, j.outcome.Run.Result, j.err)
 	p.checkRefusal(r, j.err)
 	if result := j.outcome.Run.Result; j.err != nil || result == report.RunHeld || result == report.RunStale {
@@ -400,7 +400,7 @@ func (p *pipeline) publish(r release) {
 	want, settled := p.live(to), p.isSettled(to)
 	promoteIt := call((*engine.Engine).Promote, r.request)
 	if r.plan != nil {
-		promoteIt = enforcing(to, review.Policy{Files: []*changeset.Record{r.plan}}, call((*engine.Engine).Promote, promote.Request{To: to}))
+		promoteIt = enforcing(to, planreview.Policy{Files: []*changeset.Record{r.plan}}, call((*engine.Engine).Promote, promote.Request{To: to}))
 	}
 	j := p.start(promoteIt, fault{})
 	p.t.Logf("promote %v to %s (late: %v) with %+v: %s, %v", r.request.Units, to, r.plan != nil, r.changes, j.outcome.Run.Result, j.err)
@@ -447,13 +447,13 @@ func (p *pipeline) deployRelease(r release) bool {
 	}
 	approved, _ := parseValue(versionOf(p.state(to).Unit(r.fixed).Spec) + "+" + r.changes[r.fixed].File)
 	p.allowed[to+"/"+r.fixed+" "+approved.content()] = true
-	approval := review.Policy{Approvals: []string{approvalCode.FindString(run.Units[i].Err)}}
+	approval := planreview.Policy{Approvals: []string{approvalCode.FindString(run.Units[i].Err)}}
 	p.accept(p.start(enforcing(to, approval, convergeIn(to)), fault{}).outcome)
 	return p.converge(to, fault{}).Run.Result == report.RunClean
 }
 
 // enforcing runs a command with review options.
-func enforcing(env string, policy review.Policy, c command) command {
+func enforcing(env string, policy planreview.Policy, c command) command {
 	return func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 		if err := e.Enforce(ctx, env, policy); err != nil {
 			return operation.Outcome{}, err

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
@@ -47,7 +47,7 @@ func (w *reviewedWorld) notifier() notify.Notifier {
 
 func (w *reviewedWorld) required(n notify.Notifier, c command) command {
 	return func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
-		policy := review.Policy{Mode: review.Require, SourceBranch: "main", Files: w.files, Approvals: w.approvals, PullRequests: n.ReviewedPlans("")}
+		policy := planreview.Policy{Mode: planreview.Require, SourceBranch: "main", Files: w.files, Approvals: w.approvals, PullRequests: n.ReviewedPlans("")}
 		if err := e.Enforce(ctx, w.environment, policy); err != nil {
 			return operation.Outcome{}, err
 		}

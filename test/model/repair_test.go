@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -58,7 +58,7 @@ func TestRepairInSharedReachesProdWithoutReview(t *testing.T) {
 func TestNoEditRidesAlongWithARepair(t *testing.T) {
 	t.Parallel()
 	approved := func(w *world, c command) {
-		w.start(withOptions(review.Policy{Approvals: []string{w.blocked("net", c)}}, c), fault{})
+		w.start(withOptions(planreview.Policy{Approvals: []string{w.blocked("net", c)}}, c), fault{})
 	}
 	for name, edit := range map[string]func(w *world){
 		"of the consumer": func(w *world) { w.release("app", "v2") },

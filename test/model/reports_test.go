@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
@@ -86,7 +86,7 @@ func (m *monitor) checkInspection() {
 		return
 	}
 	m.inspected = heads
-	var releases []timeline.Event
+	var releases []releasenotes.Event
 	status := m.must(func(ctx context.Context, e *engine.Engine) (_ operation.Outcome, err error) {
 		if releases, err = e.Releases(ctx, rollback.Request{Target: target(m.env)}, 2); err != nil {
 			return operation.Outcome{}, err

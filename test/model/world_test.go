@@ -21,8 +21,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -233,7 +233,7 @@ func (w *world) recoverLeases(env string) {
 	for _, l := range leases {
 		if slices.ContainsFunc(w.jobs, func(j *job) bool { return j.name == l.Owner && closed(j.done) }) {
 			w.must(func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
-				_, err := e.RecoverEffectLease(ctx, recovery.RecoverRequest{Target: target(env), Unit: l.QualifiedName, UID: l.UID, Token: l.Token})
+				_, err := e.RecoverEffectLease(ctx, unblock.RecoverRequest{Target: target(env), Unit: l.QualifiedName, UID: l.UID, Token: l.Token})
 				return operation.Outcome{}, err
 			})
 		}

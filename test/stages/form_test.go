@@ -77,7 +77,7 @@ func formOperations(t *testing.T) []string {
 	return without(strings.Fields(string(list)), append([]string{"-"}, incidentOperations...))
 }
 
-// incidentOperations need Terraform or a killed run. The scenarios of engine/recovery and the scripts about Terraform test them and their pages.
+// incidentOperations need Terraform or a killed run. The scenarios of engine/unblock and the scripts about Terraform test them and their pages.
 var incidentOperations = []string{"cancel-delete", "confirm-destroyed", "replace-resource", "rebuild-without-state", "release-lease",
 	"unlock-state", "push-unsaved-state", "confirm-state-stored"}
 

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -137,7 +137,7 @@ func (c *liftCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Re
 }
 
 type recoverCall struct {
-	Request *recovery.RecoverLeasesRequest
+	Request *unblock.RecoverLeasesRequest
 }
 
 func (c *recoverCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
@@ -154,7 +154,7 @@ func (c *recoverCall) selection() []string { return nil }
 func (c *recoverCall) expandServices(context.Context, *engine.Engine) error { return nil }
 
 // stateRequest completes a Call about the state of one Unit.
-type stateRequest struct{ Request *recovery.StateRequest }
+type stateRequest struct{ Request *unblock.StateRequest }
 
 func (c *stateRequest) makeDry() bool {
 	c.Request.Dry = true

@@ -11,8 +11,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 )
 
 // An Event describes the trigger of the workflow.
@@ -35,7 +35,7 @@ type Event struct {
 	// MergeBase is the merge base of the pull request, if the payload has it.
 	MergeBase string
 	// Candidate holds the head and base of the pull request or merge group.
-	Candidate gate.CandidateCheck
+	Candidate changegate.CandidateCheck
 	// APIURL is the base of the forge's REST API.
 	APIURL string
 	// RunID and Attempt identify the workflow run. Later runs have higher IDs.
@@ -88,15 +88,15 @@ func (e Event) revision() string {
 }
 
 // trigger returns the occasion of the run, which decides whether it repeats failed deployments.
-func (e Event) trigger() startcheck.Trigger {
+func (e Event) trigger() startpolicy.Trigger {
 	cause := cmp.Or(e.Run.Event, e.Name) // a workflow_run is as routine as the run that it follows
 	switch {
 	case e.Attempt > 1:
-		return startcheck.Rerun
+		return startpolicy.Rerun
 	case cause == "push", cause == "schedule":
-		return startcheck.Routine
+		return startpolicy.Routine
 	}
-	return startcheck.Manual
+	return startpolicy.Manual
 }
 
 // readEvent reads the runner's context. Some runners provide no event file.
@@ -156,16 +156,16 @@ func numberOf(value any) int {
 
 // candidateOf returns the head and base of the payload's pull request or merge group, or the zero value if it has neither. A pull request
 // in one of GitHub's stacks has the base of that stack, into which it will be merged.
-func candidateOf(payload map[string]any) gate.CandidateCheck {
+func candidateOf(payload map[string]any) changegate.CandidateCheck {
 	text := func(keys ...string) string { return strings.TrimPrefix(textAt(payload, keys...), "refs/heads/") }
 	if valueAt(payload, "merge_group") != nil {
-		return gate.CandidateCheck{Head: text("merge_group", "head_sha"), Base: text("merge_group", "base_sha"),
+		return changegate.CandidateCheck{Head: text("merge_group", "head_sha"), Base: text("merge_group", "base_sha"),
 			BaseRef: text("merge_group", "base_ref")}
 	}
 	base := func(key string) string {
 		return cmp.Or(text("pull_request", "stack", "base", key), text("pull_request", "base", key))
 	}
-	return gate.CandidateCheck{
+	return changegate.CandidateCheck{
 		Head: text("pull_request", "head", "sha"), HeadRef: text("pull_request", "head", "ref"), Base: base("sha"), BaseRef: base("ref"),
 	}
 }

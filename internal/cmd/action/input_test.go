@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 )
 
 // Every operation either uses or refuses each strict input.
@@ -25,7 +25,7 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 	values := map[string]string{"dry": "true", "keep-resources": "true", "cancel": "true", "torn-down-by-hand": "true", "confirm-stopped": "true", "require-proven-source": "true", "confirm-dealt-with": "true", "kind": "unit", "plan": "true", "authored": "true", "with-dependencies": "false", "max-steps": "3", "fail-on-repeat": "true",
 		"converge": "false", "documents-only": "true", "shards": "2", "fail-on": "waiting"}
 	values["reviewed"] = filepath.Join(t.TempDir(), "plan.json")
-	if err := review.WriteFile("", values["reviewed"], "", "dev", nil); err != nil {
+	if err := planreview.WriteFile("", values["reviewed"], "", "dev", nil); err != nil {
 		t.Fatal(err)
 	}
 	needed[params.Delete] = map[string]string{"environment": "dev", "name": "n", "uid": "u"}
@@ -56,7 +56,7 @@ func TestSelectingInputsAreNeverIgnored(t *testing.T) {
 			case op == params.Promote && in.Name == "plan-out":
 				set["plan"] = "true"
 			}
-			job, err := parse(set, Event{Name: "push", SHA: "abc", Candidate: gate.CandidateCheck{Head: "h", Base: "b"}})
+			job, err := parse(set, Event{Name: "push", SHA: "abc", Candidate: changegate.CandidateCheck{Head: "h", Base: "b"}})
 			var usage *params.InputError
 			switch refused := errors.As(err, &usage) && usage.Input == in.Name; {
 			case op == params.Prepare && (in.Name == "unit" || in.Name == "units"):

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -43,7 +43,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	if idle, err := req.EventCommit.idleReason(ctx, e.Checkout); idle != "" || err != nil {
 		return Result{Idle: idle}, err
 	}
-	if err := e.Enforce(ctx, req.Environment, req.Review); errors.Is(err, review.ErrNothingBlocked) {
+	if err := e.Enforce(ctx, req.Environment, req.Review); errors.Is(err, planreview.ErrNothingBlocked) {
 		return Result{}, &params.InputError{Input: "approve", Problem: "cannot be used: " + err.Error()}
 	} else if err != nil {
 		return Result{}, err
@@ -98,7 +98,7 @@ type resolver interface {
 type (
 	checkCandidateCall struct {
 		readsOnly
-		Request gate.CandidateCheck
+		Request changegate.CandidateCheck
 	}
 	validateCall struct {
 		readsOnly

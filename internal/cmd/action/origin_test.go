@@ -10,7 +10,7 @@ import (
 	"github.com/sethvargo/go-githubactions"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 )
 
 // Trust depends on the commit's repository and ref, never on the event's name alone.
@@ -99,7 +99,7 @@ func TestUnknownSourcesAreUntrusted(t *testing.T) {
 			if op == params.Apply || op == params.Promote {
 				inputs["files"] = "f"
 			}
-			about := Event{Name: event, SHA: "abc", Run: WorkflowRun{HeadSHA: "r"}, Candidate: gate.CandidateCheck{Head: "h", Base: "b"}}
+			about := Event{Name: event, SHA: "abc", Run: WorkflowRun{HeadSHA: "r"}, Candidate: changegate.CandidateCheck{Head: "h", Base: "b"}}
 			job, err := parse(inputs, about)
 			switch {
 			case op == params.Plan && (err != nil || job.Requests[0].Untrusted == nil):

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/changelog"
+	"github.com/gitopsctr/gitopsctr/internal/engine/deployedcommits"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -102,7 +102,7 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 	}
 }
 
-// readChangelog sets r.Changelog, if promotions or rollbacks may have moved commits. since is that of a changelog.Request. A failure is only
+// readChangelog sets r.Changelog, if promotions or rollbacks may have moved commits. since is that of a deployedcommits.Request. A failure is only
 // a warning, because the deployment is done.
 func (r *Result) readChangelog(ctx context.Context, e *engine.Engine, since string) {
 	mayMove := r.Run.Promotion != nil || r.EverHeld
@@ -112,7 +112,7 @@ func (r *Result) readChangelog(ctx context.Context, e *engine.Engine, since stri
 		return
 	}
 	var err error
-	if r.Changelog, err = e.Changelog(ctx, changelog.Request{Run: r.Run, Since: since, Limit: maxMoved, Recent: maxDelivered}); err != nil {
+	if r.Changelog, err = e.Changelog(ctx, deployedcommits.Request{Run: r.Run, Since: since, Limit: maxMoved, Recent: maxDelivered}); err != nil {
 		problem := report.Explain("the pull requests of the promoted or restored releases could not be found").Quoting(err.Error())
 		r.Run.Problems = append(r.Run.Problems, problem.Problem(report.Warning))
 	}

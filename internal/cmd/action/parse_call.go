@@ -8,10 +8,10 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -210,7 +210,7 @@ func (in inputs) followUp(first Call) Call {
 		}
 		next.WithoutDependencies = true
 		next.ResumeScope = workset.Finishing() // a converge skips no teardown
-		next.Trigger = startcheck.Deletion     // and a deletion asks for no failed release
+		next.Trigger = startpolicy.Deletion    // and a deletion asks for no failed release
 		if d.OfUnit() {
 			next.Units = []string{d.Name}
 		}
@@ -240,7 +240,7 @@ func (in inputs) selectRevision(r *apply.Request, atEvent bool) {
 }
 
 // reviewPolicy builds the conditions for applying plans from the review inputs.
-func (in inputs) reviewPolicy(r Request) review.Policy {
+func (in inputs) reviewPolicy(r Request) planreview.Policy {
 	options := params.Review{ForbidDestroy: in.op != params.Plan && r.FailOn.Destroy}
 	in.bind(options.Fields())
 	policy, err := options.Policy(r.Directory, r.Environment)

@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -92,7 +92,7 @@ func TestParse(t *testing.T) {
 			"push converges what the commit says",
 			map[string]string{"environment": "dev", "working-directory": "app", "fail-on": "waiting, drift", "dry": "false"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: commit, Trigger: startcheck.Routine}}, Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: params.FailOn{Waiting: true, Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: commit, Trigger: startpolicy.Routine}}, Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: params.FailOn{Waiting: true, Drift: true}}}}},
 		},
 		{
 			"files of a push",
@@ -105,7 +105,7 @@ func TestParse(t *testing.T) {
 			map[string]string{"environment": "dev", "working-directory": "/elsewhere", "max-parallel": "4", "lock-timeout": "5m"},
 			Event{Name: "schedule", SHA: "abc"},
 			Job{Requests: []Request{
-				{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: commit, Trigger: startcheck.Routine}}, Trust: abc, Settings: elsewhere},
+				{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{ApplyRequest: commit, Trigger: startpolicy.Routine}}, Trust: abc, Settings: elsewhere},
 				{Operation: params.Verify, Environment: "dev", Call: &verifyCall{Request: &reconcile.VerifyRequest{Target: dev, SkipUnverifiable: true}}, Trust: abc, Settings: elsewhere},
 			}},
 		},
@@ -143,7 +143,7 @@ func TestParse(t *testing.T) {
 			"converge applies nothing with authored false",
 			map[string]string{"operation": "converge", "authored": "false", "environment": "dev", "unit": "a", "units": "b, a,"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{Trigger: startcheck.Routine, ApplyRequest: apply.Request{Target: dev, Default: true}, Units: []string{"b", "a"}}}, Trust: abc, Settings: repo}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: &convergeCall{Request: &converge.Request{Trigger: startpolicy.Routine, ApplyRequest: apply.Request{Target: dev, Default: true}, Units: []string{"b", "a"}}}, Trust: abc, Settings: repo}}},
 		},
 		{
 			"a rollback is deployed",

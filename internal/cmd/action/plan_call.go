@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
@@ -25,7 +25,7 @@ type planCall struct {
 	plan.Request
 	UnderReview underReview
 	// PullRequest is set if the event's pull request may be a candidate. It is one if its base is a desired branch.
-	PullRequest gate.CandidateCheck
+	PullRequest changegate.CandidateCheck
 	// Fork is that of the event's Origin.
 	Fork bool
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 )
 
@@ -63,7 +63,7 @@ func (b *batch) postPlan(ctx context.Context, req Request, comment *notify.PlanC
 // that ran no driver is empty, and so does not replace an earlier one in the comment.
 func (s *step) keepRecord(ctx context.Context, req Request, comment *notify.PlanComment, done *Result) (err error) {
 	if req.PlanOut != "" {
-		err = review.WriteFile(req.Directory, req.PlanOut, s.process.Dir, req.Environment, done.Record)
+		err = planreview.WriteFile(req.Directory, req.PlanOut, s.process.Dir, req.Environment, done.Record)
 	}
 	if err != nil || comment == nil || done.Record == nil {
 		return err

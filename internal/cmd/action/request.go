@@ -3,7 +3,7 @@ package action
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -21,7 +21,7 @@ type Request struct {
 	Predicted *Request
 	params.Settings
 	// Review holds the conditions for applying a plan. PlanAuthor is a further account whose plan comments count as reviewed plans.
-	Review     review.Policy
+	Review     planreview.Policy
 	PlanAuthor string
 	// SourceBranchNamed is set if the workflow names Review.SourceBranch, instead of leaving it to the event.
 	SourceBranchNamed bool

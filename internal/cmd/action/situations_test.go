@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -236,7 +236,7 @@ func failedScript(name string) report.UnitResult {
 func blocked(u report.UnitResult) report.UnitResult {
 	u.Outcome, u.State, u.Action, u.NeededApproval = report.Blocked, report.Ready, report.Apply, u.Unit+":0123456789abcdef"
 	u.Err = "blocked: the plan has changes that were not reviewed\n  replace aws_db_instance.main: not in the reviewed plan\n" +
-		(&review.ApprovalError{Code: u.NeededApproval}).Error()
+		(&planreview.ApprovalError{Code: u.NeededApproval}).Error()
 	return u
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -62,7 +62,7 @@ func (s *step) topicsOf(r stepResult, options markdown.Options) []markdown.Topic
 	environment := r.request.Environment
 	switch {
 	case r.NoTarget != nil && len(r.NoTarget.Targets) > 0:
-		return []markdown.Topic{markdown.RollbackTargets(environment, s.revisionInput(), timeline.ReleaseRows(r.NoTarget.Targets), options)}
+		return []markdown.Topic{markdown.RollbackTargets(environment, s.revisionInput(), releasenotes.ReleaseRows(r.NoTarget.Targets), options)}
 	case r.Rollback != nil && s.gh.GetInput("plan") != "true":
 		return []markdown.Topic{markdown.RollbackPreview(environment, *r.Rollback, r.Effects, report.AllProblems(r.Run), options)}
 	case r.Effects != nil:

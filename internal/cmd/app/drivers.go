@@ -4,12 +4,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/release"
+	"github.com/gitopsctr/gitopsctr/internal/base/install"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/command"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/download"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -18,7 +18,7 @@ import (
 const grace = 60 * time.Second
 
 // coreDrivers returns the drivers that every build has.
-func coreDrivers(s *cli.IO, settings cli.Settings, temp string, masker *driver.Masker, installer *release.Installer) []driver.Driver {
+func coreDrivers(s *cli.IO, settings cli.Settings, temp string, masker *driver.Masker, installer *install.Installer) []driver.Driver {
 	env := toolEnvironment(s, settings.DriverEnv)
 	note := func(message string) {
 		if settings.Sink != nil {
@@ -30,7 +30,7 @@ func coreDrivers(s *cli.IO, settings cli.Settings, temp string, masker *driver.M
 		Tool:             settings.Terraform,
 		TerraformVersion: settings.TerraformVersion,
 		TofuVersion:      settings.OpenTofuVersion,
-		Installer:        install.Releases{Dir: filepath.Join(temp, "tools"), Cache: installer.Cache},
+		Installer:        download.Releases{Dir: filepath.Join(temp, "tools"), Cache: installer.Cache},
 		Releases:         installer,
 		SkipRefresh:      settings.SkipRefresh,
 		Verbose:          settings.Verbose,

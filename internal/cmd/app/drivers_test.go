@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/release"
+	"github.com/gitopsctr/gitopsctr/internal/base/install"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -21,7 +21,7 @@ func TestEveryKindHasADriverOrAStandIn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := driver.NewRegistry(append(coreDrivers(s, cli.Settings{}, t.TempDir(), masker, &release.Installer{}), applications...)...)
+	all := driver.NewRegistry(append(coreDrivers(s, cli.Settings{}, t.TempDir(), masker, &install.Installer{}), applications...)...)
 	if diff := cmp.Diff(resource.UnitKinds(), slices.Sorted(maps.Keys(all))); diff != "" {
 		t.Errorf("kinds (-want +got):\n%s", diff)
 	}

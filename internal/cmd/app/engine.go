@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
+	"github.com/gitopsctr/gitopsctr/internal/base/install"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
-	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -52,7 +52,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	if err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
-	installer := release.NewInstaller(filepath.Join(temp, "tools"), cmp.Or(s.Getenv("GITOPSCTR_GITHUB_MIRROR"), release.GitHub))
+	installer := install.NewInstaller(filepath.Join(temp, "tools"), cmp.Or(s.Getenv("GITOPSCTR_GITHUB_MIRROR"), install.GitHub))
 	installer.Cache = cacheDir(s)
 	e, err := engine.Open(ctx, engine.Config{
 		Repository: repository,

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
-	"github.com/gitopsctr/gitopsctr/internal/base/release"
+	"github.com/gitopsctr/gitopsctr/internal/base/install"
 )
 
 func TestSopsIsInstalledFromItsRelease(t *testing.T) {
@@ -27,7 +27,7 @@ func TestSopsIsInstalledFromItsRelease(t *testing.T) {
 	})
 	server := httptest.NewServer(site)
 	defer server.Close()
-	path, err := sopsInstaller(release.NewInstaller(t.TempDir(), server.URL))(t.Context())
+	path, err := sopsInstaller(install.NewInstaller(t.TempDir(), server.URL))(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

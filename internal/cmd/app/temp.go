@@ -11,7 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/unsavedstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -112,7 +112,7 @@ func sweepOne(dir string) []report.Problem {
 	if err != nil || !abandoned(dir, string(scope[:n]), info.ModTime()) {
 		return nil
 	}
-	warnings, err := rescue.Sweep(dir, time.Now())
+	warnings, err := unsavedstate.Sweep(dir, time.Now())
 	if err != nil {
 		return append(warnings, report.Problem{Severity: report.Warning, Message: err.Error(),
 			Fix: "inspect it, store it with terraform state push, and remove " + dir})

@@ -11,12 +11,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 )
 
 func newCheckCandidate(o *globalOptions) *cobra.Command {
-	var check gate.CandidateCheck
+	var check changegate.CandidateCheck
 	var event string
 	c := &cobra.Command{
 		Use:   "check-candidate [--head REV --base REV]",
@@ -67,10 +67,10 @@ Configuration is read from the remote's default branch.`,
 }
 
 // readCandidateEvent takes the revisions and branches out of a pull_request or merge_group event.
-func readCandidateEvent(file string) (gate.CandidateCheck, error) {
+func readCandidateEvent(file string) (changegate.CandidateCheck, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {
-		return gate.CandidateCheck{}, fmt.Errorf("read the job's event: %w", err)
+		return changegate.CandidateCheck{}, fmt.Errorf("read the job's event: %w", err)
 	}
 	type side struct{ Sha, Ref string }
 	var payload struct {
@@ -85,16 +85,16 @@ func readCandidateEvent(file string) (gate.CandidateCheck, error) {
 		} `json:"merge_group"`
 	}
 	if err := json.Unmarshal(data, &payload); err != nil {
-		return gate.CandidateCheck{}, fmt.Errorf("read the job's event %s: %w", file, err)
+		return changegate.CandidateCheck{}, fmt.Errorf("read the job's event %s: %w", file, err)
 	}
 	switch {
 	case payload.PullRequest != nil:
 		p := payload.PullRequest
 		base := cmp.Or(p.Stack.Base, p.Base) // a pull request in one of GitHub's stacks is merged into the base of that stack
-		return gate.CandidateCheck{Head: p.Head.Sha, Base: base.Sha, HeadRef: p.Head.Ref, BaseRef: base.Ref}, nil
+		return changegate.CandidateCheck{Head: p.Head.Sha, Base: base.Sha, HeadRef: p.Head.Ref, BaseRef: base.Ref}, nil
 	case payload.MergeGroup != nil:
-		return gate.CandidateCheck{Head: payload.MergeGroup.HeadSHA, Base: payload.MergeGroup.BaseSHA,
+		return changegate.CandidateCheck{Head: payload.MergeGroup.HeadSHA, Base: payload.MergeGroup.BaseSHA,
 			BaseRef: strings.TrimPrefix(payload.MergeGroup.BaseRef, "refs/heads/")}, nil
 	}
-	return gate.CandidateCheck{}, &operation.UsageError{Message: fmt.Sprintf("the event in %s is neither pull_request nor merge_group; give --head and --base", file)}
+	return changegate.CandidateCheck{}, &operation.UsageError{Message: fmt.Sprintf("the event in %s is neither pull_request nor merge_group; give --head and --base", file)}
 }

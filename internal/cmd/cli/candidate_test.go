@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 )
 
 func TestBaseOfACandidateEvent(t *testing.T) {
@@ -15,11 +15,11 @@ func TestBaseOfACandidateEvent(t *testing.T) {
 	const sides = `"head": {"sha": "c3", "ref": "top"}, "base": {"sha": "c2", "ref": "bottom"}`
 	for name, tc := range map[string]struct {
 		pull string
-		want gate.CandidateCheck
+		want changegate.CandidateCheck
 	}{
-		"a pull request": {sides, gate.CandidateCheck{Head: "c3", HeadRef: "top", Base: "c2", BaseRef: "bottom"}},
+		"a pull request": {sides, changegate.CandidateCheck{Head: "c3", HeadRef: "top", Base: "c2", BaseRef: "bottom"}},
 		"one in a stack": {sides + `, "stack": {"base": {"sha": "c1", "ref": "gitopsctr/desired/prod"}}`,
-			gate.CandidateCheck{Head: "c3", HeadRef: "top", Base: "c1", BaseRef: "gitopsctr/desired/prod"}},
+			changegate.CandidateCheck{Head: "c3", HeadRef: "top", Base: "c1", BaseRef: "gitopsctr/desired/prod"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

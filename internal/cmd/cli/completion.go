@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -114,7 +114,7 @@ func (o *globalOptions) completeFlags(command *cobra.Command) {
 		return append(o.completeRevisions(c), tags...)
 	}
 	complete("release", releases)
-	complete("to", func(c *cobra.Command) []string { return append(releases(c), release.Previous) })
+	complete("to", func(c *cobra.Command) []string { return append(releases(c), releaselookup.Previous) })
 	for _, flag := range flagsOfBranches {
 		complete(flag, func(c *cobra.Command) []string { branches, _ := o.knownNames(c); return branches })
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/download"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -30,7 +30,7 @@ func TestDemoDownloadsTofu(t *testing.T) {
 	mirror := serveTofu(t, "#!/bin/sh\nexec "+wording.ShellWord(tool)+" \"$@\"\n")
 	bin := t.TempDir()
 	mustSucceed(t, os.Symlink(hosttest.Tool(t, "git"), filepath.Join(bin, "git")))
-	run := func(mirror install.OpenTofuMirror, want int, args ...string) string {
+	run := func(mirror download.OpenTofuMirror, want int, args ...string) string {
 		t.Helper()
 		var stdout, stderr strings.Builder
 		s := &IO{In: strings.NewReader(""), Out: &stdout, Err: &stderr, Environ: []string{"PATH=" + bin, "HOME=" + bin, "CHECKPOINT_DISABLE=1"}, Getwd: os.Getwd}
@@ -66,7 +66,7 @@ func runAction(ctx context.Context, s *IO, open Open) int {
 }
 
 // serveTofu starts a mirror on loopback that has program as the demo's release of OpenTofu.
-func serveTofu(t *testing.T, program string) install.OpenTofuMirror {
+func serveTofu(t *testing.T, program string) download.OpenTofuMirror {
 	t.Helper()
 	key, err := crypto.GenerateKey("mirror", "mirror@example.test", "x25519", 0)
 	mustSucceed(t, err)
@@ -83,7 +83,7 @@ func serveTofu(t *testing.T, program string) install.OpenTofuMirror {
 
 	server := httptest.NewServer(site)
 	t.Cleanup(server.Close)
-	return install.OpenTofuMirror{
+	return download.OpenTofuMirror{
 		APIURL:           server.URL + "/api.json",
 		DownloadTemplate: server.URL + "/v{{ .Version }}/{{ .Artifact }}",
 		PublicKey:        publicKey,
@@ -91,9 +91,9 @@ func serveTofu(t *testing.T, program string) install.OpenTofuMirror {
 }
 
 // openWithMirror opens engines whose Terraform driver downloads OpenTofu from mirror.
-func openWithMirror(t *testing.T, mirror install.OpenTofuMirror) Open {
+func openWithMirror(t *testing.T, mirror download.OpenTofuMirror) Open {
 	return func(ctx context.Context, s *IO, settings Settings) (*engine.Engine, func() error, error) {
-		installer := install.Releases{Dir: t.TempDir(), OpenTofu: mirror}
+		installer := download.Releases{Dir: t.TempDir(), OpenTofu: mirror}
 		e, err := engine.Open(ctx, engine.Config{
 			Repository: settings.Directory, Directory: settings.Directory,
 			Git: gitstate.Options{Environ: s.Environ}, Sink: settings.Sink, Job: settings.Job,

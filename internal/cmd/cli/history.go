@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -85,7 +85,7 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 	}
 	listsReleases := forPeople || ofServices
 	e.Inspect.OmitNames = !listsReleases
-	var events []timeline.Event
+	var events []releasenotes.Event
 	switch {
 	case h.complete:
 		events, err = e.RollbackTargets(ctx, h.Request, h.limit)
@@ -98,19 +98,19 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 		return err
 	}
 	if o.structured() {
-		return o.printValue(append([]timeline.Event{}, events...), e.Masker.String)
+		return o.printValue(append([]releasenotes.Event{}, events...), e.Masker.String)
 	}
 	screen.Now = time.Now()
 	var table string
 	switch {
 	case forPeople && !h.complete:
-		rows := timeline.ServiceRows(events, h.limit)
+		rows := releasenotes.ServiceRows(events, h.limit)
 		differs := func(row report.ReleaseRow) bool { return !slices.Equal(row.Services, rows[0].Services) }
 		table = screen.Releases(rows, !ofOne || slices.ContainsFunc(rows, differs))
 	case listsReleases:
-		table = screen.Releases(timeline.ReleaseRows(events), !ofOne)
+		table = screen.Releases(releasenotes.ReleaseRows(events), !ofOne)
 	default:
-		table = timeline.HistoryTable(events, screen.Now)
+		table = releasenotes.HistoryTable(events, screen.Now)
 	}
 	_, err = io.WriteString(o.io.Out, e.Masker.String(table))
 	return err

@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
@@ -65,7 +65,7 @@ The plan goes to standard output, and progress to standard error.`,
 				}
 				outcome, err := start(ctx, r)
 				if o.review.Out != "" {
-					err = errors.Join(err, review.WriteFile(e.Directory, o.review.Out, e.Workspace, r.Environment, outcome.Record))
+					err = errors.Join(err, planreview.WriteFile(e.Directory, o.review.Out, e.Workspace, r.Environment, outcome.Record))
 				}
 				different = outcome.Run.Result != report.RunClean && outcome.Run.Result != report.RunUnchanged
 				if markdown != "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
@@ -89,7 +89,7 @@ it is the commit that completes the release, which "rollback --to" accepts.`,
 			return o.run(c, ask, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 				outcome, err := start(ctx, e)
 				if o.review.Out != "" {
-					err = errors.Join(err, review.WriteFile(e.Directory, o.review.Out, e.Workspace, r.To, outcome.Record))
+					err = errors.Join(err, planreview.WriteFile(e.Directory, o.review.Out, e.Workspace, r.To, outcome.Record))
 				}
 				if err != nil {
 					return outcome, err

@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 )
 
 // reportedName is the annotation key for the operation in the JSON reports of a recover subcommand.
@@ -45,7 +45,7 @@ func addRecovery(root *cobra.Command, o *globalOptions) {
 }
 
 func newRecoverEnded(o *globalOptions) *cobra.Command {
-	var r recovery.RecoverLeasesRequest
+	var r unblock.RecoverLeasesRequest
 	c := &cobra.Command{
 		Use:   "ended-runs [-e ENVIRONMENT] [--service S...] [--unit U...]",
 		Short: "Release Units locked by runs that have ended",
@@ -77,7 +77,7 @@ For a Unit that needs state recovery, push the state and pass
 }
 
 func newRecoverEffectLease(o *globalOptions) *cobra.Command {
-	var r recovery.RecoverRequest
+	var r unblock.RecoverRequest
 	var stopped bool
 	c := &cobra.Command{
 		Use:   "effect-lease [-e ENVIRONMENT] --unit U --uid UID --token TOKEN --confirm-stopped",
@@ -111,7 +111,7 @@ Status prints the complete command if the run is known to have ended. "status
 }
 
 func newConfirmRecovery(o *globalOptions) *cobra.Command {
-	var r recovery.ConfirmRecoveryRequest
+	var r unblock.ConfirmRecoveryRequest
 	var done bool
 	c := &cobra.Command{
 		Use:   "state [-e ENVIRONMENT] --unit U --confirm-dealt-with",

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
@@ -95,6 +95,6 @@ func (o *globalOptions) withNamedTargets(err error) error {
 	}
 	screen.Now = time.Now()
 	named := *missing
-	named.Table = screen.Releases(timeline.ReleaseRows(missing.Targets), true)
+	named.Table = screen.Releases(releasenotes.ReleaseRows(missing.Targets), true)
 	return &named
 }

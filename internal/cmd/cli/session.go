@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -149,7 +149,7 @@ func (o *globalOptions) enforceReview(c *cobra.Command, e *engine.Engine) error 
 		return optionError(c, invalid)
 	}
 	err := e.Enforce(c.Context(), environment, policy)
-	if errors.Is(err, review.ErrNothingBlocked) {
+	if errors.Is(err, planreview.ErrNothingBlocked) {
 		return optionError(c, &params.Error{Option: "approve", Problem: "cannot be used: " + err.Error()})
 	}
 	return err

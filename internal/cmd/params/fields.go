@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -112,7 +112,7 @@ func VerifyFields(r *reconcile.VerifyRequest) Fields {
 }
 
 // RecoverFields binds the options of recover.
-func RecoverFields(r *recovery.RecoverLeasesRequest) Fields {
+func RecoverFields(r *unblock.RecoverLeasesRequest) Fields {
 	return TargetFields(&r.Target).With(Fields{
 		"unit": &r.Units, "stacks": &r.Stacks, "confirm-stopped": &r.Stopped, "confirm-dealt-with": &r.StateRecovered,
 		"lease-token": &r.Token,
@@ -120,7 +120,7 @@ func RecoverFields(r *recovery.RecoverLeasesRequest) Fields {
 }
 
 // StateFields binds the options of unlock-state and push-unsaved-state, apart from the Unit.
-func StateFields(r *recovery.StateRequest) Fields {
+func StateFields(r *unblock.StateRequest) Fields {
 	return TargetFields(&r.Target).With(Fields{"id": &r.ID})
 }
 

@@ -3,7 +3,7 @@ package params
 import (
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -49,19 +49,19 @@ func (r *Review) Fields() Fields {
 }
 
 // Policy validates the options and reads the reviewed plans. Relative files start at dir.
-func (r *Review) Policy(dir, environmentName string) (review.Policy, *Error) {
-	policy := review.Policy{Mode: review.ModeOf(r.Mode), ForbidDestroy: r.ForbidDestroy, Approvals: r.Approvals}
+func (r *Review) Policy(dir, environmentName string) (planreview.Policy, *Error) {
+	policy := planreview.Policy{Mode: planreview.ModeOf(r.Mode), ForbidDestroy: r.ForbidDestroy, Approvals: r.Approvals}
 	if r.Check != "" {
 		policy.Checks = []environment.PlanCheck{{Command: r.Check}}
 	}
-	if usesFiles := len(r.Files) > 0 || r.Out != ""; usesFiles && policy.Mode == review.Off {
-		policy.Mode = review.Require
+	if usesFiles := len(r.Files) > 0 || r.Out != ""; usesFiles && policy.Mode == planreview.Off {
+		policy.Mode = planreview.Require
 	}
 	err := policy.CheckApprovals()
 	if err != nil {
 		return policy, unusable("approve", err)
 	}
-	policy.Files, err = review.ReadFiles(dir, r.Files, environmentName)
+	policy.Files, err = planreview.ReadFiles(dir, r.Files, environmentName)
 	return policy, unusable("reviewed", err)
 }
 

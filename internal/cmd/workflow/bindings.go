@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -41,7 +41,7 @@ func pinRollback(f dispatch.Run, previewed string) (dispatch.Run, error) {
 	case f.Operation() != dispatch.Rollback:
 	case resource.IsRevision(previewed):
 		return f.With(dispatch.Revision, previewed), nil
-	case f.Get(dispatch.Revision) == release.Previous:
+	case f.Get(dispatch.Revision) == releaselookup.Previous:
 		return f, fieldError(dispatch.Revision, "is previous, but this workflow does not pass on the commit that its preview showed",
 			"enter that commit instead, and update the workflow with gitopsctr create workflow --force")
 	}

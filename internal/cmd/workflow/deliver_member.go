@@ -7,7 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
@@ -63,7 +63,7 @@ func (p part) deliverPreviewed(ctx context.Context) (Decision, error) {
 	d, last := p.deliverBound(ctx, Bindings{Effects: effects[name], Revision: commits[name]})
 	hasNextStep := len(report.Named(last, report.Failed)) > 0
 	isUnfinished := d.hasRun() && !d.passes()
-	restoresPrevious := f.Get(dispatch.Revision) == release.Previous
+	restoresPrevious := f.Get(dispatch.Revision) == releaselookup.Previous
 	if isUnfinished && restoresPrevious && !hasNextStep {
 		problem := explainPartialRollback(f, commits[name]).Problem(report.Warning)
 		d = d.then(showing(markdown.UnfinishedRollback(name, problem, p.page(name))))

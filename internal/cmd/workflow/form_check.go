@@ -7,7 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -99,7 +99,7 @@ func checkValues(f dispatch.Run) error {
 	if from := f.Get(dispatch.From); from != f.Source().String() {
 		return fieldError(dispatch.From, fmt.Sprintf("is %q, which names no release", from), `add a tag or a commit, or remove the "@" to promote the newest release`)
 	}
-	if err := (review.Policy{Approvals: f.Codes()}).CheckApprovals(); err != nil {
+	if err := (planreview.Policy{Approvals: f.Codes()}).CheckApprovals(); err != nil {
 		return fieldError(dispatch.Approve, "cannot be used: "+err.Error(), "")
 	}
 	return nil

@@ -3,7 +3,7 @@ package workflow
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -34,7 +34,7 @@ func (p part) previewStage(ctx context.Context, selected selectedStage) (Decisio
 		return d, ctx.Err()
 	case len(run.Pending) == 0:
 		return d.then(p.showStage(run, selected), p.idle("no environment of the stage has work")), nil
-	case p.form.Get(dispatch.Revision) == release.Previous && len(uneven) > 0:
+	case p.form.Get(dispatch.Revision) == releaselookup.Previous && len(uneven) > 0:
 		return d.then(p.refuseStage(p.newStageRun(), selected, explainUnevenRollback(p.form, all.rollbacks, uneven))), nil
 	case len(all.failed) == len(run.Pending):
 		cause := report.Explain("nothing was changed, because the preview failed in %s", report.Names(all.failed))

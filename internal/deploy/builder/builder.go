@@ -75,7 +75,7 @@ type Request struct {
 	// Deploys is set if the run also starts the drivers, or plans such a run. It has two effects. The document of a Unit that is being
 	// deleted waits instead of failing. A publication leaves out the Units that a lease locks instead of being refused.
 	Deploys bool
-	// Drifted are the Units to reapply although their Receipts are current. Package repair finds them.
+	// Drifted are the Units to reapply although their Receipts are current. Package driftrepair finds them.
 	Drifted []string
 	// AfterPromotion is set for the converge that deploys a promotion of the same documents. Its templates stay as they were promoted.
 	AfterPromotion bool

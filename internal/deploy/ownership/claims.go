@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A Claimant is a Unit with its claim.
@@ -45,7 +45,7 @@ func (c *Claimant) In(state *observed.State) *Claimant {
 		return c
 	}
 	marked := *c
-	marked.cancel = teardown.CancelRemedy(state, c.Unit)
+	marked.cancel = finalizer.CancelRemedy(state, c.Unit)
 	return &marked
 }
 

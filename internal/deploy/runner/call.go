@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -70,7 +70,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	result.Approval = outcome.review.approval
 	result.NeededApproval = outcome.review.teardownCode
 	result.GuardedData = outcome.review.guardedData
-	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
+	if needed, ok := errors.AsType[*planreview.ApprovalError](err); ok {
 		result.NeededApproval = needed.Code
 		if t.journal != nil { // a plan records nothing
 			t.journal.AwaitsApproval(needed)
@@ -79,7 +79,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	} else if result.Approval != "" {
 		result.Approver = e.approver()
 	}
-	if errors.Is(err, review.ErrBlocked) {
+	if errors.Is(err, planreview.ErrBlocked) {
 		result.Outcome = report.Blocked
 	}
 	if err != nil {
@@ -87,7 +87,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		result.ToolErrAt = w.locate(ctx, t, result.Err)
 		result.Remedies = remedy.Of(err)
 	}
-	if unconfirmed, ok := errors.AsType[*review.UnconfirmedError](err); ok {
+	if unconfirmed, ok := errors.AsType[*planreview.UnconfirmedError](err); ok {
 		result = awaitingAnswer(result, unconfirmed, outcome.review.planFailure)
 	}
 	return report.MaskedResult(result, e.Masker.String)

@@ -6,11 +6,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	unitinputs "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 )
 
-// subjectWithContent returns the subject of a task for a review that may need its review.Subject.Content.
-func (w *Session) subjectWithContent(t Task) review.Subject {
+// subjectWithContent returns the subject of a task for a review that may need its planreview.Subject.Content.
+func (w *Session) subjectWithContent(t Task) planreview.Subject {
 	s := t.subject()
 	s.Content = func(ctx context.Context) (string, error) { return w.contentOf(ctx, t) }
 	return s

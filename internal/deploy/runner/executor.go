@@ -16,11 +16,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	unitinputs "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/unsavedstate"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -88,7 +88,7 @@ type Config struct {
 	// NewCounterpartFinder returns the finder for a specification revision.
 	NewCounterpartFinder func(ctx context.Context, revision string) observed.CounterpartFinder
 	// Review holds the run's review options. Each session adds the policy of its environment.
-	Review review.Policy
+	Review planreview.Policy
 }
 
 // An Executor calls drivers for the Units of one repository. It may be used concurrently.
@@ -96,7 +96,7 @@ type Executor struct {
 	Config
 	// Leases inspects effect leases, and Unsaved blocks the Units that need state recovery.
 	Leases    *leases.Inspector
-	Unsaved   *rescue.Blocks
+	Unsaved   *unsavedstate.Blocks
 	Secrets   *secrets.Guard
 	store     *gitstate.Store
 	checkouts *checkout.Pool
@@ -113,7 +113,7 @@ func New(c Config) *Executor {
 	e := &Executor{Config: c, store: c.Environments.Store, checkouts: checkout.NewPool(c.Temp, c.Environments.Store, c.Repository, c.Emit)}
 	e.Leases = &leases.Inspector{Store: e.store, Owner: c.LeaseOwner, RunURL: c.Controller.WorkflowURL, WorkflowRun: c.WorkflowRun,
 		Emit: c.Emit, Now: c.Now}
-	e.Unsaved = &rescue.Blocks{StateDir: c.StateDir, Artifacts: c.Artifacts, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}
+	e.Unsaved = &unsavedstate.Blocks{StateDir: c.StateDir, Artifacts: c.Artifacts, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}
 	e.Secrets = secrets.NewGuard(c.Env, c.Masker, c.Drivers, e.store)
 	e.Secrets.WorkflowSecrets = c.WorkflowSecrets
 	return e

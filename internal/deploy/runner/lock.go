@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A lock is a Unit's effect lease or, in a Project without leases, its lock on this machine.
@@ -217,14 +217,14 @@ func (e *Executor) recheck(ctx context.Context, t Task) (why reason.List, done b
 		if err != nil {
 			return nil, false, err
 		}
-		if blockers := teardown.Dependents(state, t.Unit.Name); len(blockers) > 0 {
-			return teardown.Pending(state, t.Unit, blockers), false, nil
+		if blockers := finalizer.Dependents(state, t.Unit.Name); len(blockers) > 0 {
+			return finalizer.Pending(state, t.Unit, blockers), false, nil
 		}
 	}
 	if destroy {
 		consumers, err := e.Environments.ExternalConsumers(ctx, s)
 		if blockers := consumers[t.Unit.Name]; len(blockers) > 0 {
-			return teardown.Pending(t.view.State, t.Unit, blockers), false, nil
+			return finalizer.Pending(t.view.State, t.Unit, blockers), false, nil
 		}
 		return nil, false, err
 	}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -71,7 +71,7 @@ func blockedBy(check error) error {
 	if check == nil {
 		return nil
 	}
-	return fmt.Errorf("%w by %w", review.ErrBlocked, check)
+	return fmt.Errorf("%w by %w", planreview.ErrBlocked, check)
 }
 
 // runCheck runs one plan check on the plan's JSON. It runs in the worktree or in a checkout of the

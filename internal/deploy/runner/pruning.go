@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // Prunings returns the Pruning of each Unit of next that has one, sorted by Unit.
-func (e *Executor) Prunings(ctx context.Context, view *environment.View, next *observed.State) (all []*review.Pruning, _ error) {
+func (e *Executor) Prunings(ctx context.Context, view *environment.View, next *observed.State) (all []*planreview.Pruning, _ error) {
 	for _, name := range next.Names() {
 		p, err := e.Pruning(ctx, view, next, name)
 		if err != nil {
@@ -27,7 +27,7 @@ func (e *Executor) Prunings(ctx context.Context, view *environment.View, next *o
 
 // Pruning returns the guarded loss that another controller causes once next replaces the state of a view, or nil. It compares the
 // manifests of one Unit, also across a rename, and starts no tool.
-func (e *Executor) Pruning(ctx context.Context, view *environment.View, next *observed.State, name string) (*review.Pruning, error) {
+func (e *Executor) Pruning(ctx context.Context, view *environment.View, next *observed.State, name string) (*planreview.Pruning, error) {
 	u, published := next.Unit(name), publishedVersion(view.State, next, name)
 	if u == nil || published == nil {
 		return nil, nil
@@ -51,7 +51,7 @@ func (e *Executor) Pruning(ctx context.Context, view *environment.View, next *ob
 	if err != nil {
 		return nil, err
 	}
-	return review.New(policy, view.Scope, view.Rules, e.store, e.Masker).Pruning(published, name, proposal)
+	return planreview.New(policy, view.Scope, view.Rules, e.store, e.Masker).Pruning(published, name, proposal)
 }
 
 // ComparePublished returns the changes that another controller makes once a payload replaces the published manifests of a Unit. A nil
@@ -72,7 +72,7 @@ func (e *Executor) ComparePublished(ctx context.Context, view *environment.View,
 }
 
 // ForeseePruning adds the code of a planned promotion's Pruning to the PlannedCodes.
-func (w *Session) ForeseePruning(p *review.Pruning) { w.reviewer.ForeseePruning(p) }
+func (w *Session) ForeseePruning(p *planreview.Pruning) { w.reviewer.ForeseePruning(p) }
 
 // publishedVersion returns the Unit of a state that has the name of a Unit of its successor, or else one of that Unit's former names, or nil.
 func publishedVersion(state, next *observed.State, name string) *observed.Unit {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/retry"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -56,7 +56,7 @@ func retryable(err error, patterns []string) bool {
 	switch {
 	case !fromDriver, stopped, errors.Is(err, driver.ErrPostponed), errors.Is(err, driver.ErrUnsupported), errors.Is(err, driver.ErrIncomplete):
 		return false
-	case errors.Is(err, review.ErrBlocked), isUnconfirmed(err), effectUnknown(err), driver.LeftoverOf(err) != nil:
+	case errors.Is(err, planreview.ErrBlocked), isUnconfirmed(err), effectUnknown(err), driver.LeftoverOf(err) != nil:
 		return false
 	}
 	texts := []string{err.Error(), failure.Tail, driver.WithheldOutput(err)}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -26,16 +26,16 @@ func (w *Session) NeedsRecord() bool { return w.reviewer.NeedsRecord() }
 
 // RecordPlans makes the session record its plans, also if its policy compares none. Call it before the first task.
 func (w *Session) RecordPlans(rules environment.Rules) {
-	w.policy.Mode = max(w.policy.Mode, review.Warn)
+	w.policy.Mode = max(w.policy.Mode, planreview.Warn)
 	w.policy.Quiet = false
-	w.reviewer = review.New(w.policy, w.scope, rules, w.executor.store, w.executor.Masker)
+	w.reviewer = planreview.New(w.policy, w.scope, rules, w.executor.store, w.executor.Masker)
 }
 
 // PlannedCodes returns the approval codes that the deployment of the session's planned promotion will need.
 func (w *Session) PlannedCodes() ([]report.ApprovalCode, error) { return w.reviewer.PlannedCodes() }
 
 // Policy returns the conditions that the session enforces.
-func (w *Session) Policy() review.Policy { return w.policy }
+func (w *Session) Policy() planreview.Policy { return w.policy }
 
 // reviewed wraps a driver call so that its plan is checked against the review policy. When that happens depends on the driver:
 //   - A driver that proposes its changes, such as Terraform's, calls u.Reviewer with its plan before it applies that.
@@ -69,7 +69,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 			outcome, err = call(ctx, d, u)
 		}
 		switch {
-		case errors.Is(err, review.ErrBlocked), isUnconfirmed(err):
+		case errors.Is(err, planreview.ErrBlocked), isUnconfirmed(err):
 			outcome.changes = r.proposal.Changes
 			outcome.text = r.proposal.Text
 		case err == nil && r.preview:
@@ -99,9 +99,9 @@ func (w *Session) keepPlan(ctx context.Context, t Task, p driver.Proposal) error
 	return w.reviewer.Foresee(ctx, w.subjectWithContent(t), p, *promotion)
 }
 
-func (t Task) subject() review.Subject {
+func (t Task) subject() planreview.Subject {
 	previewsRollback := t.action == report.Plan && t.preview().RolledBack
-	return review.Subject{Unit: t.Unit, Receipt: t.receipt, State: t.view.State, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
+	return planreview.Subject{Unit: t.Unit, Receipt: t.receipt, State: t.view.State, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
 		Repair: t.repairs(), Preserve: t.Preserve, AwaitsReview: t.awaitsReview, FormerNames: t.view.State.FormerNames(t.Unit.Name),
 		Replace: t.Replace, Restores: t.restores() || previewsRollback, InPartition: t.view.State.Roots.PartitionOf(t.Unit) != "", Asked: t.Shown != nil}
 }
@@ -184,13 +184,13 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 func (r *unitReview) warn(e *report.Explanation) { r.warnings = append(r.warnings, e) }
 
 // warnInPreview adds warnings about the reasons for which the deployment of a plan could be blocked.
-func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) error {
+func (r *unitReview) warnInPreview(subject planreview.Subject, p driver.Proposal) error {
 	policy := r.session.policy
 	if subject.Trial {
 		r.warnAboutAdoption(subject, p)
 		return nil
 	}
-	if p.Incomparable != "" && policy.Mode != review.Off && !policy.Quiet {
+	if p.Incomparable != "" && policy.Mode != planreview.Off && !policy.Quiet {
 		r.warn(report.Explain("this plan will not count as a reviewed plan").Quoting(p.Incomparable))
 	}
 	if err := r.warnAboutLoss(subject, p); err != nil {
@@ -202,14 +202,14 @@ func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) er
 }
 
 // warnAboutAdoption adds a warning if a first plan differs from the resources that it adopts.
-func (r *unitReview) warnAboutAdoption(subject review.Subject, p driver.Proposal) {
+func (r *unitReview) warnAboutAdoption(subject planreview.Subject, p driver.Proposal) {
 	if r.adoption = r.session.reviewer.AdoptionWarning(subject, p); r.adoption != nil {
 		r.warn(r.adoption.Warning)
 	}
 }
 
 // warnAboutLoss adds a warning if a plan destroys or replaces something that the policy guards.
-func (r *unitReview) warnAboutLoss(subject review.Subject, p driver.Proposal) error {
+func (r *unitReview) warnAboutLoss(subject planreview.Subject, p driver.Proposal) error {
 	r.guardedData = r.session.reviewer.GuardedData(subject, p)
 	warning, err := r.session.reviewer.LossWarning(subject, p)
 	if warning != nil {
@@ -219,7 +219,7 @@ func (r *unitReview) warnAboutLoss(subject review.Subject, p driver.Proposal) er
 }
 
 // previewApproval finds the code that will approve a teardown.
-func (r *unitReview) previewApproval(ctx context.Context, subject review.Subject, p driver.Proposal) (err error) {
+func (r *unitReview) previewApproval(ctx context.Context, subject planreview.Subject, p driver.Proposal) (err error) {
 	if r.unit.DeletionGeneration == 0 {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -23,9 +23,9 @@ type Session struct {
 	scope       *environment.Scope
 	checkouts   *checkout.Sources
 	claims      *ownership.Guard
-	policy      review.Policy
+	policy      planreview.Policy
 	execution   resource.Execution
-	reviewer    *review.Reviewer
+	reviewer    *planreview.Reviewer
 	inventories journal.Inventories
 	// outputs holds the *stateOutputs of the producers that have been read, by deployment.
 	outputs sync.Map
@@ -50,7 +50,7 @@ func (e *Executor) NewSession(view *environment.View) (*Session, error) {
 	}
 	policy := e.Review.Under(declared)
 	w := &Session{executor: e, scope: s, claims: ownership.NewGuard(e.Analyzer, s), policy: policy, execution: declared.Execution,
-		reviewer: review.New(policy, s, view.Rules, e.store, e.Masker)}
+		reviewer: planreview.New(policy, s, view.Rules, e.store, e.Masker)}
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 	})

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -15,8 +15,8 @@ import (
 // take its time to show that plan, ask, and run the task again.
 
 // NewShown returns the store for the plans of one command's questions.
-func (e *Executor) NewShown(extent review.ChangeFilter) *review.Shown {
-	return review.NewShown(extent, e.Masker.String)
+func (e *Executor) NewShown(extent planreview.ChangeFilter) *planreview.Shown {
+	return planreview.NewShown(extent, e.Masker.String)
 }
 
 // AsPlan returns the task that plans an apply or a teardown.
@@ -40,7 +40,7 @@ func (t Task) forgetShown(result report.UnitResult) {
 }
 
 // isUnconfirmed reports whether a driver was stopped for a question.
-func isUnconfirmed(err error) bool { return errors.As(err, new(*review.UnconfirmedError)) }
+func isUnconfirmed(err error) bool { return errors.As(err, new(*planreview.UnconfirmedError)) }
 
 // checkShown returns an error if the user has not seen a plan, and keeps that plan for the next question.
 func (r *unitReview) checkShown(p driver.Proposal) error {
@@ -89,7 +89,7 @@ func (r *unitReview) planWhole(ctx context.Context, d driver.Driver) {
 }
 
 // awaitingAnswer returns the result of a Unit that was stopped for a question.
-func awaitingAnswer(result report.UnitResult, cause *review.UnconfirmedError, planFailure string) report.UnitResult {
+func awaitingAnswer(result report.UnitResult, cause *planreview.UnconfirmedError, planFailure string) report.UnitResult {
 	result.Outcome = report.Unconfirmed
 	result.Action = ""
 	result.Err = planFailure

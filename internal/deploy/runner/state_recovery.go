@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/unsavedstate"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -67,7 +67,7 @@ func (r StateRecovery) Push(ctx context.Context, kept *resource.EffectLease) rep
 		return r.refused(err, facts.Remedy(remedy.ConfirmRecovery))
 	}
 	content, err := e.Unsaved.Find(ctx, facts.UnsavedRun, state.Digest)
-	if errors.Is(err, rescue.ErrNotFound) && !r.mayStillUpload(ctx, kept) {
+	if errors.Is(err, unsavedstate.ErrNotFound) && !r.mayStillUpload(ctx, kept) {
 		return r.refused(err, facts.Remedy(remedy.ConfirmRecovery))
 	}
 	if err != nil { // the state may still exist, so another attempt comes first

@@ -6,15 +6,15 @@ import (
 	"maps"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // The actions that only this package knows, besides those of package report.
@@ -55,7 +55,7 @@ type Task struct {
 	// Preview is set if the view holds a state that is not published.
 	Preview *Preview
 	// Shown is set if the user is asked about the task's plan; see shown.go.
-	Shown *review.Shown
+	Shown *planreview.Shown
 
 	action report.Action
 	// view is a copy, because its owner refreshes it while the task runs.
@@ -96,7 +96,7 @@ type Preview struct {
 	// AdoptedProducers have no Receipt, but a state from which the plan reads its other fromOutput sources.
 	AdoptedProducers []string
 	// Promotion is set if the candidate is a promotion whose plan has approval codes.
-	Promotion *review.Promotion
+	Promotion *planreview.Promotion
 	// Trial is set if another program deploys the Unit, so that the policy blocks nothing.
 	Trial bool
 }
@@ -126,7 +126,7 @@ func newTask(view *environment.View, action report.Action, u *observed.Unit) Tas
 func (e *Executor) NewTask(ctx context.Context, view *environment.View, action report.Action, name string) (t Task, err error) {
 	t = newTask(view, action, view.State.Unit(name))
 	if t.tearsDown() {
-		if t.evidence, err = teardown.Evidence(view.Observed, t.Unit); err != nil {
+		if t.evidence, err = finalizer.Evidence(view.Observed, t.Unit); err != nil {
 			return t, fmt.Errorf("read %s: %w", view.Refs.Observed, err)
 		}
 	}
@@ -147,9 +147,9 @@ func (e *Executor) NewTask(ctx context.Context, view *environment.View, action r
 		}
 	}
 	if action == report.Apply || action == report.Destroy {
-		t.awaitsReview = review.AwaitsReview(view, name)
-		if e.Review.Mode == review.Require {
-			t.promotion = review.PromotionOf(view, name)
+		t.awaitsReview = planreview.AwaitsReview(view, name)
+		if e.Review.Mode == planreview.Require {
+			t.promotion = planreview.PromotionOf(view, name)
 		}
 	}
 	t.checkout = e.checkoutVersion(ctx, t)

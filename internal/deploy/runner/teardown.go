@@ -18,9 +18,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // tearDown deletes a marked Unit that has no dependents. It runs the driver, publishes the teardown evidence and replaces the Unit with a
@@ -204,11 +204,11 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 			{Path: references.Path(u.Name), Delete: true},
 			{Path: tombstone.Path(), Content: data},
 		}
-		blocks, err := teardown.WithoutBlock(current, u.Name)
+		blocks, err := finalizer.WithoutBlock(current, u.Name)
 		if err != nil {
 			return nil, err
 		}
-		roots, err := teardown.Cascade(current, state, u)
+		roots, err := finalizer.Cascade(current, state, u)
 		return []gitstate.Change{{Message: message, SharedSubject: together, Edits: slices.Concat(edits, blocks, roots)}}, err
 	})
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 )
 
 // A marked Unit is pinned to its source revision. If that source is invalid or protects its resources, the teardown could never
@@ -129,7 +129,7 @@ func (t Task) remedy(op remedy.Operation) remedy.Remedy {
 // teardownAdvice lists the remedies for a failing teardown, starting with those that keep the resources.
 func (t Task) teardownAdvice() string {
 	lines := []string{"It stays marked for deletion, and every run retries."}
-	for _, cancel := range teardown.CancelRemedy(t.view.State, t.Unit.Name) {
+	for _, cancel := range finalizer.CancelRemedy(t.view.State, t.Unit.Name) {
 		lines = append(lines, "To keep the Unit, restore its document and run: "+cancel.Command())
 	}
 	if !t.Unit.DeliveredExternally() { // its controller would prune the objects

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -39,7 +39,7 @@ func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 	case drift.Drifted:
 		result.Outcome = report.Drifted
 		result.Reason = reason.Drifted.With(result.Changes.String())
-		if warning := review.CallerWarning(drift.CallerValues); warning != nil {
+		if warning := planreview.CallerWarning(drift.CallerValues); warning != nil {
 			result.AddWarning(warning)
 		}
 	case drift.Unchecked != "":

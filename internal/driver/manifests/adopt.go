@@ -11,15 +11,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/delivery"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 var _ driver.Adopter = (*Driver)(nil)
 
 // MayDeclare implements driver.Adopter.
 func (*Driver) MayDeclare(node *document.Node, id string) bool {
-	spec := config.Decode(node)
+	spec := unitspec.Decode(node)
 	object, err := manifest.DecodeID(id)
 	if err != nil {
 		return false
@@ -45,7 +45,7 @@ func mayBeLostWith(declared, deleted manifest.ID) bool {
 
 // Login implements driver.Adopter.
 func (*Driver) Login(spec *document.Node) *document.Node {
-	return cluster.OwnLogin(spec, config.ClusterPointer)
+	return cluster.OwnLogin(spec, unitspec.ClusterPointer)
 }
 
 // Declares implements driver.Adopter. It renders a Unit that has no payload yet.
@@ -65,7 +65,7 @@ func (d *Driver) Declares(ctx context.Context, u driver.Unit) (driver.Inventory,
 
 // renderingError marks the failure to render a Unit as a driver.RenderingError, unless the real values of its references may end it.
 func renderingError(u driver.Unit, err error) error {
-	if config.Decode(u.Spec).Plain() || chart.Failure(err.Error()).IsCertain(u.Spec, "/materialize/values", u.Guessed, false) {
+	if unitspec.Decode(u.Spec).Plain() || chart.Failure(err.Error()).IsCertain(u.Spec, "/materialize/values", u.Guessed, false) {
 		return &driver.RenderingError{Err: err}
 	}
 	return err

@@ -10,14 +10,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/kustomize"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
 // Analyze implements driver.Driver.
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
-	spec := config.Decode(s.Spec)
+	spec := unitspec.Decode(s.Spec)
 	a := driver.Analysis{Invalid: checkSpec(s.Spec, spec), ManualTeardown: !d.destroys(spec), Retention: d.retention(spec),
 		ExternalInputs: func() []driver.Part { return externalInputs(s.Tree, spec) }}
 	a.Adopts = !spec.External()
@@ -39,7 +39,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 }
 
 // plainFiles returns the file patterns that a Unit with plain manifests reads. It needs no other file of its source.
-func plainFiles(spec config.Spec) (usage driver.FileUsage) {
+func plainFiles(spec unitspec.Spec) (usage driver.FileUsage) {
 	patterns := spec.Materialize.Paths
 	if len(patterns) == 0 {
 		patterns = defaultPaths
@@ -52,7 +52,7 @@ func plainFiles(spec config.Spec) (usage driver.FileUsage) {
 }
 
 // checkSpec refuses values that the schema accepts: paths that leave the source, empty strings and timeouts that are not positive.
-func checkSpec(authored *document.Node, spec config.Spec) error {
+func checkSpec(authored *document.Node, spec unitspec.Spec) error {
 	if spec.External() && document.As[bool](authored.Get("existing")) {
 		return driver.Invalid("/existing", "needs a direct delivery, which can compare the manifests with the cluster", "remove it")
 	}
@@ -82,11 +82,11 @@ func checkSpec(authored *document.Node, spec config.Spec) error {
 			}
 		}
 	}
-	return cluster.CheckAccess(authored, config.ClusterPointer)
+	return cluster.CheckAccess(authored, unitspec.ClusterPointer)
 }
 
 // externalInputs returns the inputs outside source.path: values files, file:// dependencies and kustomize bases.
-func externalInputs(tree driver.Tree, spec config.Spec) []driver.Part {
+func externalInputs(tree driver.Tree, spec unitspec.Spec) []driver.Part {
 	switch {
 	case spec.Helm():
 		return chart.ExternalInputs(tree, spec.Source.Path, spec.Materialize.ValuesFiles, chart.LocalDependencies)

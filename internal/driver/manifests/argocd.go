@@ -16,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // observeEvery is how often an Application is read. Argo CD itself polls the branch every two or three minutes.
@@ -34,7 +34,7 @@ type observer struct {
 
 // observer connects to the Unit's Application.
 func (d *Driver) observer(u driver.Unit) (*observer, error) {
-	spec := config.Decode(u.Spec).Delivery.Observer
+	spec := unitspec.Decode(u.Spec).Delivery.Observer
 	if spec == nil {
 		return nil, driver.ErrUnsupported
 	}
@@ -84,7 +84,7 @@ func (o *observer) qualifiedName() string { return o.namespace + "/" + o.name }
 
 // observedRevision returns the revision in the Unit's last Receipt if that is for the same manifests, and otherwise "".
 func observedRevision(ctx context.Context, u driver.Unit) string {
-	last := document.As[config.Result](u.Previous.Result).Observed
+	last := document.As[unitspec.Result](u.Previous.Result).Observed
 	if last == nil {
 		return ""
 	}
@@ -112,8 +112,8 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 	if err != nil {
 		return driver.Result{}, err
 	}
-	observed := &config.Observed{Application: o.name, DesiredRevision: revision, SyncStatus: "Synced", HealthStatus: "Healthy"}
-	return driver.Result{Result: document.From(config.Result{Observed: observed}), Warnings: warnings}, nil
+	observed := &unitspec.Observed{Application: o.name, DesiredRevision: revision, SyncStatus: "Synced", HealthStatus: "Healthy"}
+	return driver.Result{Result: document.From(unitspec.Result{Observed: observed}), Warnings: warnings}, nil
 }
 
 // awaitDelivery waits until the Application has delivered the Unit's manifests or failed to.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // observedOnce returns a Unit whose observer times out after one answer. The commit "ours" has its manifests.
@@ -132,7 +132,7 @@ func TestObserverRecordsAnAttemptForNewManifests(t *testing.T) {
 		u, journal := observedOnce(t), &announcement{}
 		u.Journal = journal
 		if deployed != "" {
-			u.Previous.Result = document.From(config.Result{Observed: &config.Observed{DesiredRevision: deployed}})
+			u.Previous.Result = document.From(unitspec.Result{Observed: &unitspec.Observed{DesiredRevision: deployed}})
 		}
 		// The manifests are live even if the observer cannot log in.
 		_, err := New(Options{Env: []string{"ARGOCD_CONFIG_DIR=" + t.TempDir()}}).Reconcile(t.Context(), u)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // ciphertextRemedy is the remedy for SOPS ciphertext in a payload. This driver never decrypts, because rendered manifests are
@@ -19,7 +19,7 @@ const ciphertextRemedy = "use a HelmRelease, which decrypts values files for the
 
 // checkValuesFiles refuses an encrypted values file of a chart that gitopsctr delivers itself. A template could transform its
 // ciphertext beyond recognition.
-func checkValuesFiles(dir string, spec config.Spec) error {
+func checkValuesFiles(dir string, spec unitspec.Spec) error {
 	for _, name := range spec.Materialize.ValuesFiles {
 		data, _ := os.ReadFile(filepath.Join(dir, filepath.FromSlash(name))) // the renderer reports an unreadable file
 		if !spec.External() && driver.SopsFormatOf(name, data) != "" {

@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/delivery"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 var (
@@ -73,7 +73,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 }
 
 // destroys reports whether the deletion policy allows Destroy.
-func (d *Driver) destroys(spec config.Spec) bool {
+func (d *Driver) destroys(spec unitspec.Spec) bool {
 	if spec.External() {
 		return spec.Delivery.Observer != nil
 	}
@@ -81,7 +81,7 @@ func (d *Driver) destroys(spec config.Spec) bool {
 }
 
 // retention returns the Analysis.Retention of a Unit.
-func (d *Driver) retention(spec config.Spec) string {
+func (d *Driver) retention(spec unitspec.Spec) string {
 	if spec.External() {
 		return "the deletion waits until its resources are removed elsewhere, because its delivery is external"
 	}
@@ -91,7 +91,7 @@ func (d *Driver) retention(spec config.Spec) string {
 // Destroy follows the Unit's deletion policy. A Unit that Argo CD delivers is torn down when its Application is gone.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
 	switch {
-	case !d.destroys(config.Decode(u.Spec)):
+	case !d.destroys(unitspec.Decode(u.Spec)):
 		return nil, driver.ErrUnsupported
 	case external(u):
 		return d.awaitDeletion(ctx, u)
@@ -110,7 +110,7 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 
 // SecretNeed implements driver.SecretSelector. Only operations that contact the cluster or Argo CD use secrets.
 func (*Driver) SecretNeed(op driver.Operation, u driver.Unit, _ string) driver.SecretNeed {
-	spec := config.Decode(u.Spec)
+	spec := unitspec.Decode(u.Spec)
 	offline := op.TearsDown() && spec.Delivery.DeletionPolicy.Or(true) != resource.DeleteResources
 	if spec.External() {
 		offline = op == driver.OpPlanTeardown || (op == driver.OpPlan && u.Published != nil)
@@ -130,4 +130,4 @@ func deliver[T any](ctx context.Context, d *Driver, u driver.Unit, operation fun
 	return operation(run, ctx)
 }
 
-func external(u driver.Unit) bool { return config.Decode(u.Spec).External() }
+func external(u driver.Unit) bool { return unitspec.Decode(u.Spec).External() }

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // fetchCharts downloads a chart's dependencies. It refuses to do so for untrusted code.
@@ -21,7 +21,7 @@ func (d *Driver) fetchCharts(ctx context.Context, r driver.Rendering, op string,
 
 // checkArchives refuses a chart whose vendored dependencies have become outdated since the last delivery.
 func checkArchives(ctx context.Context, u driver.Unit) (warnings []string, err error) {
-	if !config.Decode(u.Spec).Helm() {
+	if !unitspec.Decode(u.Spec).Helm() {
 		return nil, nil
 	}
 	warnings, err = chart.CheckArchives(ctx, u)
@@ -33,7 +33,7 @@ func checkArchives(ctx context.Context, u driver.Unit) (warnings []string, err e
 
 // archiveWarnings names the outdated archives of a chart that another controller delivers. Publishing its payload deploys it, so
 // checkArchives comes too late, if the Unit runs at all.
-func archiveWarnings(request *chart.Request, spec config.Spec) (warnings []string) {
+func archiveWarnings(request *chart.Request, spec unitspec.Spec) (warnings []string) {
 	if !spec.External() {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/imagecheck"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // checkImages fails a rendering that loses one of the Unit's images (see package imagecheck), and returns the warnings about other missing
@@ -49,7 +49,7 @@ func publishedRelease(spec *document.Node, files map[string][]byte) imagecheck.R
 // imagesOf returns the images that a spec sets. out is its rendering.
 func imagesOf(spec *document.Node, out rendered) []imagecheck.Image {
 	images := chart.Images(spec, "/materialize/values", string(out.files[manifestFile]), out.valueReads)
-	settings := config.Decode(spec)
+	settings := unitspec.Decode(spec)
 	fix := "use the name that the image has in the manifests"
 	if settings.Kustomize() {
 		fix = "use the name that the image has in the kustomization's resources, after its bases have renamed it"

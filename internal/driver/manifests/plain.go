@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
@@ -15,7 +15,7 @@ import (
 var defaultPaths = []string{"**/*.yaml", "**/*.yml"}
 
 // copyManifests copies the files that materialize.paths selects.
-func copyManifests(r driver.Rendering, spec config.Spec) (map[string][]byte, error) {
+func copyManifests(r driver.Rendering, spec unitspec.Spec) (map[string][]byte, error) {
 	dir := spec.Source.Path
 	if _, _, err := sourceDir(r, dir, "the manifests"); err != nil {
 		return nil, err

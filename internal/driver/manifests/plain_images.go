@@ -8,12 +8,12 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // setImages applies materialize.images to plain manifests, and records the entries that replace nothing. Only the files with one of the
 // images are written anew.
-func (r *rendered) setImages(images []config.Image) error {
+func (r *rendered) setImages(images []unitspec.Image) error {
 	if len(images) == 0 {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (r *rendered) setImages(images []config.Image) error {
 }
 
 // setImage applies the first of the images that has the name of the container's image. It returns that name, or "" if there is none.
-func setImage(container map[string]any, images []config.Image) string {
+func setImage(container map[string]any, images []unitspec.Image) string {
 	text, _ := container["image"].(string)
 	old := parseImage(text)
 	for _, image := range images {
@@ -65,7 +65,7 @@ func setImage(container map[string]any, images []config.Image) string {
 }
 
 // replacement returns the image that an entry makes of one with its name.
-func replacement(entry config.Image, old imageReference) imageReference {
+func replacement(entry unitspec.Image, old imageReference) imageReference {
 	given := parseImage(entry.NewName)
 	next := imageReference{name: cmp.Or(given.name, entry.Name), tag: cmp.Or(entry.NewTag, given.tag), digest: cmp.Or(entry.Digest, given.digest)}
 	if next.tag == "" && next.digest == "" {

@@ -15,9 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/generated"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/kustomize"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 const (
@@ -39,7 +39,7 @@ type rendered struct {
 
 // Materialize renders the Unit's payload.
 func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.Payload, err error) {
-	spec := config.Decode(r.Spec)
+	spec := unitspec.Decode(r.Spec)
 	var out rendered
 	switch {
 	case spec.Helm():
@@ -74,7 +74,7 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 		return driver.Payload{}, err
 	}
 	out.warnings = append(out.warnings, imageWarnings...)
-	metadata := config.Metadata{Renderer: spec.Materialize.Type, Inventory: objects.Inventory()}
+	metadata := unitspec.Metadata{Renderer: spec.Materialize.Type, Inventory: objects.Inventory()}
 	if out.version != "" {
 		metadata.Version = &out.version
 	}
@@ -82,7 +82,7 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 }
 
 // ignoredHooks returns a warning for each object with a hook annotation that a direct delivery does not honour.
-func ignoredHooks(objects manifest.Objects, spec config.Spec) (warnings []string) {
+func ignoredHooks(objects manifest.Objects, spec unitspec.Spec) (warnings []string) {
 	if spec.External() {
 		return nil
 	}
@@ -95,7 +95,7 @@ func ignoredHooks(objects manifest.Objects, spec config.Spec) (warnings []string
 }
 
 // renderChart renders the chart at source.path. The version lists the fetched dependencies with their digests.
-func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec config.Spec) (rendered, error) {
+func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec unitspec.Spec) (rendered, error) {
 	settings := spec.Materialize
 	root, dir, err := sourceDir(r, spec.Source.Path, "the chart")
 	if err != nil {
@@ -147,7 +147,7 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 	return out, err
 }
 
-func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering, spec config.Spec) (rendered, error) {
+func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering, spec unitspec.Spec) (rendered, error) {
 	root, dir, err := sourceDir(r, spec.Source.Path, "the kustomization")
 	if err != nil {
 		return rendered{}, err

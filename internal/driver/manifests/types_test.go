@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource/resourcetest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 func TestTypesMatchTheSchema(t *testing.T) {
 	t.Parallel()
-	resourcetest.CheckTypes[config.Spec, config.Result](t, Kind)
+	resourcetest.CheckTypes[unitspec.Spec, unitspec.Result](t, Kind)
 }

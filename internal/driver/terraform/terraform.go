@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
-	"github.com/gitopsctr/gitopsctr/internal/base/release"
+	"github.com/gitopsctr/gitopsctr/internal/base/install"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
@@ -40,7 +40,7 @@ type Options struct {
 	// Installer fetches an exact version that is not in PATH; nil means that nothing is fetched.
 	Installer tools.Installer
 	// Releases downloads an exact version of Terragrunt that is not in PATH.
-	Releases *release.Installer
+	Releases *install.Installer
 	// PluginCacheDir is the absolute directory in which all Units share providers, unless Env sets TF_PLUGIN_CACHE_DIR.
 	// "" is no cache.
 	PluginCacheDir string

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
-	"github.com/gitopsctr/gitopsctr/internal/base/release"
+	"github.com/gitopsctr/gitopsctr/internal/base/install"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
@@ -281,7 +281,7 @@ func TestTerragruntIsInstalledByVersion(t *testing.T) {
 		}
 	}))
 	defer site.Close()
-	d := newDriver(t, func(o *terraform.Options) { o.Releases = release.NewInstaller(t.TempDir(), site.URL) })
+	d := newDriver(t, func(o *terraform.Options) { o.Releases = install.NewInstaller(t.TempDir(), site.URL) })
 	f := newTerragruntFixture(t, "")
 	f.write(map[string]string{"../.terragrunt-version": "9.0.1\n"})
 	if _, err := d.Reconcile(t.Context(), f.with(terragruntSpec)); err != nil || f.resources() != 1 || !strings.Contains(f.Log.String(), "downloaded terragrunt") {

@@ -3,10 +3,10 @@ package apply
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 )
 
 // TeardownObstacles says why the next converge would not destroy the resources of a Unit after the Units in marked were marked for
@@ -28,9 +28,9 @@ func (op *Operation) TeardownObstacles(view *environment.View, unit string, mark
 	policy := op.reviewPolicy(view)
 	receipt, _ := view.State.Receipt(unit) // an invalid one is no evidence of a deployment
 	switch {
-	case policy.GuardsLosses() || (review.Subject{Unit: u, Receipt: receipt}).Unadopted():
+	case policy.GuardsLosses() || (planreview.Subject{Unit: u, Receipt: receipt}).Unadopted():
 		return why.And(reason.TeardownNeedsApproval.List())
-	case policy.Mode == review.Require:
+	case policy.Mode == planreview.Require:
 		return why.And(reason.TeardownNeedsReview.List())
 	}
 	return why
@@ -45,7 +45,7 @@ func (op *Operation) nextTeardown(view *environment.View, kind string) reason.Li
 	return why
 }
 
-func (op *Operation) reviewPolicy(view *environment.View) review.Policy {
+func (op *Operation) reviewPolicy(view *environment.View) planreview.Policy {
 	declared, err := view.Rules.Policy()
 	if err != nil { // the publication reports invalid rules
 		return op.Runner.Review
@@ -57,7 +57,7 @@ func (op *Operation) reviewPolicy(view *environment.View) review.Policy {
 func stayingConsumers(view *environment.View, unit string, leaving []string) (staying []string) {
 	queue := []string{unit}
 	for i := 0; i < len(queue); i++ {
-		for _, consumer := range teardown.Blockers(view.State, queue[i]) {
+		for _, consumer := range finalizer.Blockers(view.State, queue[i]) {
 			switch {
 			case slices.Contains(queue, consumer), slices.Contains(staying, consumer):
 			case slices.Contains(leaving, consumer):

@@ -26,7 +26,7 @@ import (
 //
 // With `gate-covers: chain`, the first merge approves all levels. The first candidate includes an approval record
 // (resource.Approval), which names the commits of its documents and Receipts. Later runs build the other levels from those
-// documents and publish them without review. The record itself is untrusted: package gate replays the merged candidate to
+// documents and publish them without review. The record itself is untrusted: package changegate replays the merged candidate to
 // verify it, and CheckCovered verifies that no Unit has changed since.
 
 // The values of Request.GateCovers.

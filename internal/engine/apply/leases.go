@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -28,7 +28,7 @@ type Lock struct {
 	// Dependency names the leased or blocked Unit if that is a dependency, not the locked Unit itself.
 	Dependency string
 	// Pruning is the loss that lacks its approval, or nil.
-	Pruning *review.Pruning
+	Pruning *planreview.Pruning
 }
 
 // admittedEdits returns the edits of a candidate that no lease and no missing approval blocks. A converge leaves out the locked Units,

@@ -12,7 +12,7 @@ import (
 )
 
 // proposedPayloads returns a function that reads a Unit's rendered files, such as manifests, from the candidates under
-// review. Some renderings differ each time, and their drivers reuse these files instead. Otherwise package gate could not
+// review. Some renderings differ each time, and their drivers reuse these files instead. Otherwise package changegate could not
 // reproduce a candidate, and every run would replace the pull request and lose its approvals.
 func (a *Applier) proposedPayloads(view *environment.View) desired.ProposedPayloads {
 	return func(ctx context.Context, unit string) (payloads []map[string][]byte, _ error) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -19,7 +19,7 @@ import (
 // proposal needs no approval code, because its merge is the approval.
 
 // Prunings are the guarded losses of a publication, sorted by Unit.
-type Prunings []*review.Pruning
+type Prunings []*planreview.Pruning
 
 // Prunings returns those of a candidate that is published directly.
 func (a *Applier) Prunings(ctx context.Context, view *environment.View, c *desired.Candidate) (Prunings, error) {
@@ -36,7 +36,7 @@ func (a *Applier) Prunings(ctx context.Context, view *environment.View, c *desir
 
 // unapproved returns those whose codes the run lacks.
 func (all Prunings) unapproved() Prunings {
-	return slices.DeleteFunc(slices.Clone(all), func(p *review.Pruning) bool { return p.Approved })
+	return slices.DeleteFunc(slices.Clone(all), func(p *planreview.Pruning) bool { return p.Approved })
 }
 
 // Refusal returns the error of an operation that lacks some of the codes and so publishes nothing, or nil.

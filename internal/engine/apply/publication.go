@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -84,7 +84,7 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 	}
 	a.Observe(done.View)
 	p.reportLocked()
-	p.op.ReportApproved(slices.DeleteFunc(p.prunings, func(pruning *review.Pruning) bool { return p.isLocked(pruning.Approval.Unit) }))
+	p.op.ReportApproved(slices.DeleteFunc(p.prunings, func(pruning *planreview.Pruning) bool { return p.isLocked(pruning.Approval.Unit) }))
 	return done, nil
 }
 

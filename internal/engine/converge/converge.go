@@ -11,15 +11,15 @@ import (
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -29,11 +29,11 @@ import (
 type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
-	Gate         *gate.Operation
+	Gate         *changegate.Operation
 	Promote      *promote.Operation
 	Forecast     *forecast.Operation
 	Runner       *runner.Executor
-	Timeline     *timeline.Describer
+	Timeline     *releasenotes.Describer
 	Confirm      operation.Confirmer
 	Report       operation.Reporter
 }
@@ -50,7 +50,7 @@ type Request struct {
 	// ResumeScope says which unfinished promotions the run finishes. It skips the others.
 	ResumeScope workset.ResumeScope
 	// Trigger decides whether the run repeats failed deployments.
-	Trigger startcheck.Trigger
+	Trigger startpolicy.Trigger
 	// Restored are the Units of the rollback that the run deploys. It fails if one of them is left waiting for a failed producer.
 	Restored []string
 	// Promoted is the desired commit after the promotion that the run deploys, or "". If that fails, the result names a rollback.
@@ -58,7 +58,7 @@ type Request struct {
 	// Confirmed are the actions that the user has confirmed already.
 	Confirmed []report.PlannedAction
 	// Shown has the plans of that confirmation. If it is nil and the user can answer, the run makes its own.
-	Shown *review.Shown
+	Shown *planreview.Shown
 	// MaxSteps limits the number of driver runs; 0 is unlimited.
 	MaxSteps     int
 	FailOnRepeat bool
@@ -127,7 +127,7 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 	run := operation.NewRun(report.OpConverge, src.view)
 
 	l := &loop{op: op, request: src.request, source: src, confirm: confirm}
-	l.ledger = newLedger(l.view, func(name string) (startcheck.Decision, error) { return src.verdict(ctx, src.view, name) })
+	l.ledger = newLedger(l.view, func(name string) (startpolicy.Decision, error) { return src.verdict(ctx, src.view, name) })
 	l.ledger.reapplied = r.reapplied()
 	err = l.converge(ctx)
 	view := l.view()

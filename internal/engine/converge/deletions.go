@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // marked reports whether a Unit exists and is marked for deletion.
@@ -33,7 +33,7 @@ func finalizableRoots(set workset.Set) ([]*observed.Root, error) {
 	if len(set.Units) > 0 && len(set.Stacks) == 0 {
 		return nil, nil
 	}
-	roots, err := teardown.FinalizableRoots(set.State, "")
+	roots, err := finalizer.FinalizableRoots(set.State, "")
 	if set.ByName() {
 		return slices.DeleteFunc(roots, func(r *observed.Root) bool { return r.Kind != "Stack" || !slices.Contains(set.Stacks, r.Name) }), err
 	}
@@ -84,7 +84,7 @@ func awaitedUnits(set workset.Set, deletions []string) map[string]bool {
 
 // dueDeletions keeps the deletions that this run has not tried and that no dependent blocks.
 func dueDeletions(names []string, l *ledger) []string {
-	return slices.DeleteFunc(names, func(name string) bool { return l.tried(name) || len(teardown.Blockers(l.view().State, name)) > 0 })
+	return slices.DeleteFunc(names, func(name string) bool { return l.tried(name) || len(finalizer.Blockers(l.view().State, name)) > 0 })
 }
 
 // withDependents returns the marked targets and their marked dependents in the same partition, sorted by kind and
@@ -98,7 +98,7 @@ func withDependents(state *observed.State, targets []string) []string {
 			return
 		}
 		chosen[name] = true
-		for _, blocker := range teardown.Blockers(state, name) {
+		for _, blocker := range finalizer.Blockers(state, name) {
 			if b := state.Unit(blocker); b != nil && state.Roots.PartitionOf(b) == state.Roots.PartitionOf(u) {
 				choose(blocker)
 			}
@@ -124,7 +124,7 @@ func completable(state *observed.State, names []string, deployed map[string]bool
 	var stuck []string
 	for _, name := range names {
 		remaining := slices.DeleteFunc(state.FormerConsumers(name), func(consumer string) bool { return deployed[consumer] })
-		blockers := slices.Concat(teardown.Dependents(state, name), remaining)
+		blockers := slices.Concat(finalizer.Dependents(state, name), remaining)
 		for _, b := range blockers {
 			blocks[b] = append(blocks[b], name)
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // startDeletions starts due deletions and reports whether any are running or waiting. Deletions and applies never
@@ -87,7 +87,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 			if current.BlobID(root.Path) != root.Blob { // another run has changed or finalized it
 				return nil, nil
 			}
-			edits, err := teardown.FinalizeRoot(current, root, "")
+			edits, err := finalizer.FinalizeRoot(current, root, "")
 			return []gitstate.Change{{Message: message, Edits: edits}}, err
 		})
 		if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -23,8 +23,8 @@ type ledger struct {
 	rollbacks pendingRollbacks
 	reapplied reapplied
 	// decide says whether a Unit may start on the present view. restrained has its last answer for those that may not.
-	decide     func(name string) (startcheck.Decision, error)
-	restrained map[string]startcheck.Decision
+	decide     func(name string) (startpolicy.Decision, error)
+	restrained map[string]startpolicy.Decision
 
 	// records has the last task of each Unit. When a Unit is destroyed, its result moves to destroyed.
 	records   map[string]*record
@@ -62,9 +62,9 @@ type record struct {
 	result            report.UnitResult
 }
 
-func newLedger(view func() *environment.View, decide func(string) (startcheck.Decision, error)) *ledger {
+func newLedger(view func() *environment.View, decide func(string) (startpolicy.Decision, error)) *ledger {
 	return &ledger{view: view, rollbacks: findPendingRollbacks(view), records: map[string]*record{}, destroyed: map[string]report.UnitResult{},
-		decide: decide, restrained: map[string]startcheck.Decision{}}
+		decide: decide, restrained: map[string]startpolicy.Decision{}}
 }
 
 // begin records the start of a task. A task that resumes deferred work continues the previous one, so it counts neither
@@ -198,7 +198,7 @@ func (l *ledger) stateOf(name string) (schedule.State, error) {
 
 // failed reports whether a Unit has an invalid Receipt, or failed in this run or in an earlier one that it does not repeat.
 func (l *ledger) failed(name string, status observed.Status) bool {
-	if status.Condition == observed.Invalid || l.restrained[name] == startcheck.Failed {
+	if status.Condition == observed.Invalid || l.restrained[name] == startpolicy.Failed {
 		return true
 	}
 	r := l.records[name]
@@ -294,5 +294,5 @@ func (l *ledger) blob(name string) string {
 
 // reapplies reports whether a Unit runs only because it has drifted, or because the user has asked for it.
 func (l *ledger) reapplies(name string, status observed.Status) bool {
-	return l.reapplied.reason(l.view().State, status) != nil && l.restrained[name] == startcheck.Start
+	return l.reapplied.reason(l.view().State, status) != nil && l.restrained[name] == startpolicy.Start
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -28,7 +28,7 @@ type loop struct {
 	carrier   carrier
 	throttle  workset.Throttle
 	// shown has the plans that the user has seen. It is nil unless the user can answer; see question.go.
-	shown *review.Shown
+	shown *planreview.Shown
 }
 
 // view returns the run's present view.

@@ -8,16 +8,16 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
@@ -190,7 +190,7 @@ func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string
 		e.Action, e.Reason = report.EffectDeploy, own[0].Reason
 	case p.source.proposes() && (d.Changed || getsDocument):
 		e.Action, e.Reason = report.EffectPropose, d.Causes.Reason().Or(u.Reason)
-	case len(own) == 0 && next.verdicts[u.Unit] == startcheck.Failed:
+	case len(own) == 0 && next.verdicts[u.Unit] == startpolicy.Failed:
 		e.Action, e.Reason = report.EffectFail, reason.FailedEarlier.List()
 	case getsDocument:
 		e.Action, e.Reason = report.EffectDeployWhenReady, own[0].Reason
@@ -199,7 +199,7 @@ func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string
 	case len(own) > 0 && !lacksDocument:
 		e.Action, e.Reason = report.EffectDeployIfChanged, followReason(state.Unit(u.Unit), acts)
 	case marked(state.Unit(u.Unit)):
-		e.Action, e.Reason = report.EffectTearDownLater, teardown.Pending(state, state.Unit(u.Unit), teardown.Blockers(state, u.Unit))
+		e.Action, e.Reason = report.EffectTearDownLater, finalizer.Pending(state, state.Unit(u.Unit), finalizer.Blockers(state, u.Unit))
 	case d.Changed && u.State == report.Materialized: // its publication is its deployment
 		e.Action, e.Reason = report.EffectDeploy, d.Causes.Reason()
 	}
@@ -226,7 +226,7 @@ func followReason(u *observed.Unit, acts map[string][]report.PlannedAction) reas
 }
 
 // releaseOf names the release that a Unit gets. A waiting Unit may wait for its image, so it is named only by new files.
-func (p preview) releaseOf(ctx context.Context, namer *timeline.Namer, name string) report.ReleaseName {
+func (p preview) releaseOf(ctx context.Context, namer *releasenotes.Namer, name string) report.ReleaseName {
 	u := p.next.State.Unit(name)
 	if u != nil && p.next.State.Blocks[name] == "" {
 		return namer.Name(ctx, history.VersionOf(u.Unit))

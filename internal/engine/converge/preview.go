@@ -10,15 +10,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A preview lists what a converge is about to do, so that the user can confirm it. It is derived from the view and the first
@@ -39,7 +39,7 @@ type preview struct {
 	blocking  []string
 	reapplied reapplied
 	// verdicts say which Units of next the run does not start.
-	verdicts map[string]startcheck.Decision
+	verdicts map[string]startpolicy.Decision
 	// publishNow is the first publication; publishLater describes those that follow from new Receipts.
 	publishNow, publishLater []report.PlannedAction
 }
@@ -131,7 +131,7 @@ func (p preview) destroys(drivers driver.Registry) ([]report.PlannedAction, erro
 			state = p.view.State
 		}
 		u := state.Unit(name)
-		evidence, err := teardown.Evidence(p.view.Observed, u)
+		evidence, err := finalizer.Evidence(p.view.Observed, u)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", p.view.Refs.Observed, err)
 		}
@@ -143,7 +143,7 @@ func (p preview) destroys(drivers driver.Registry) ([]report.PlannedAction, erro
 			why = apply.MarkReason(u, d)
 		}
 		why = why.And(reason.Text(drivers.Retention(u.Kind, u.Spec)))
-		switch blockers := teardown.Blockers(state, name); {
+		switch blockers := finalizer.Blockers(state, name); {
 		case evidence != nil:
 			why = reason.TornDownAlready.List()
 		case !drivers.Destroys(u.Kind, u.Spec):
@@ -215,13 +215,13 @@ func (p preview) applies(destroys []report.PlannedAction) (ready, followers []re
 		recreated := destroyed[name] && d.Declaration != nil
 		producers, verdict := p.next.Producers(name), p.verdicts[name]
 		followsProducer := !marked(u) && slices.ContainsFunc(producers, willRun) && p.mayFollow(name, willRun)
-		staysReady := status.Condition == observed.Ready && verdict != startcheck.Start
+		staysReady := status.Condition == observed.Ready && verdict != startpolicy.Start
 		again := p.reapplied.reason(p.next.State, status)
 		switch {
 		case slices.ContainsFunc(producers, isStopped) && !p.view.Origins().Hold(name).Restored():
 			stopped[name] = true
 			continue
-		case verdict == startcheck.Failed && followsProducer:
+		case verdict == startpolicy.Failed && followsProducer:
 			a.Verb = report.MayApply
 			followers = append(followers, a)
 		case staysReady:
@@ -229,7 +229,7 @@ func (p preview) applies(destroys []report.PlannedAction) (ready, followers []re
 			continue
 		case status.Condition == observed.Ready && !marked(u):
 			ready = append(ready, a)
-		case again != nil && verdict == startcheck.Start:
+		case again != nil && verdict == startpolicy.Start:
 			a.Reason = again
 			ready = append(ready, a)
 		case recreated, followsProducer:

@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // If the user can answer, a converge plans before its first question, and every task compares its real plan with the shown ones. A Unit
@@ -46,15 +46,15 @@ func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAct
 }
 
 // plan returns the plans for a question, and the Shown that holds the tasks to them. It fails only if the run is cancelled.
-func (op *Operation) plan(ctx context.Context, d forecast.Deployment) ([]report.UnitResult, *review.Shown, error) {
-	d.Shown = op.Runner.NewShown(review.AllChanges)
+func (op *Operation) plan(ctx context.Context, d forecast.Deployment) ([]report.UnitResult, *planreview.Shown, error) {
+	d.Shown = op.Runner.NewShown(planreview.AllChanges)
 	if len(d.Units) == 0 {
 		return nil, d.Shown, nil
 	}
 	plans, err := op.Forecast.PlanDeployment(ctx, d)
 	if err != nil && ctx.Err() == nil {
 		op.Report.Emit(report.Notef("WARN", "the run cannot be planned, so each Unit is asked about in its turn: %s", err))
-		d.Shown = op.Runner.NewShown(review.AllChanges) // the finished plans are not shown
+		d.Shown = op.Runner.NewShown(planreview.AllChanges) // the finished plans are not shown
 	}
 	return plans, d.Shown, ctx.Err()
 }
@@ -93,7 +93,7 @@ func tornDown(view *environment.View, act report.PlannedAction) bool {
 	if act.Verb != report.WillDestroy || !marked(u) {
 		return false
 	}
-	evidence, _ := teardown.Evidence(view.Observed, u) // the preview has read it without an error
+	evidence, _ := finalizer.Evidence(view.Observed, u) // the preview has read it without an error
 	return evidence != nil
 }
 

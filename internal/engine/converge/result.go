@@ -9,14 +9,14 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
@@ -99,14 +99,14 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	switch {
 	case src.held != nil: // the run has dropped its documents, so there is nothing to compare with
 	case src.request.WholeEnvironment():
-		removal.MarkUnauthored(units, state, res.view.Environment, removal.NotRemovedIn(ctx, res.op.Environments, set.Documents, res.view, state))
+		undeclared.MarkUnauthored(units, state, res.view.Environment, undeclared.NotRemovedIn(ctx, res.op.Environments, set.Documents, res.view, state))
 	case !src.request.hasDocuments() && !set.Limited():
-		files, err := removal.UnitFiles(res.op.Environments, res.view.Scope)
+		files, err := undeclared.UnitFiles(res.op.Environments, res.view.Scope)
 		if err != nil {
 			break // the marks are only hints, and this run did not need the documents
 		}
 		if len(files) == 0 || src.policy.ByPromotion() {
-			removal.MarkUnauthored(units, state, res.view.Environment, removal.Authored(ctx, res.op.Environments, res.view, files))
+			undeclared.MarkUnauthored(units, state, res.view.Environment, undeclared.Authored(ctx, res.op.Environments, res.view, files))
 		}
 	}
 	return units, nil
@@ -142,8 +142,8 @@ func (res result) explain(r *report.UnitResult, idle idleUnit) {
 func (res result) explainIdle(r *report.UnitResult, idle idleUnit, status observed.Status) {
 	idle.state = r.State
 	if u := res.view.State.Unit(r.Unit); marked(u) {
-		blockers := slices.DeleteFunc(teardown.Blockers(res.view.State, r.Unit), res.ledger.deletedSinceView)
-		idle.deletion = teardown.Pending(res.view.State, u, blockers)
+		blockers := slices.DeleteFunc(finalizer.Blockers(res.view.State, r.Unit), res.ledger.deletedSinceView)
+		idle.deletion = finalizer.Pending(res.view.State, u, blockers)
 		idle.preview = res.ledger.previews[r.Unit]
 	}
 	idle.lock = res.source.locked[r.Unit]
@@ -193,7 +193,7 @@ func (res result) emit(units []report.UnitResult) {
 		}
 		// Skip a wait that the applier has logged, unless dependents block the Unit's deletion: only this reason names them.
 		logged := res.source.mode != desiredOnly && res.source.applier.HasReportedWait(r.Unit)
-		if !logged || (marked(state.Unit(r.Unit)) && len(teardown.Blockers(state, r.Unit)) > 0) {
+		if !logged || (marked(state.Unit(r.Unit)) && len(finalizer.Blockers(state, r.Unit)) > 0) {
 			res.op.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})
 		}
 	}

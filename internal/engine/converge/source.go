@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -45,7 +45,7 @@ const (
 // of the request, the run continues with the state that is already on the desired branch.
 type source struct {
 	apply   *apply.Operation
-	gate    *gate.Operation
+	gate    *changegate.Operation
 	request Request
 	confirm *confirmation
 	view    *environment.View // the run's own, which only the source replaces
@@ -55,7 +55,7 @@ type source struct {
 	// ignoresLift is set if the request has --lift-hold, and no Applier that lifts holds.
 	ignoresLift bool
 	selection   workset.Selection
-	startRules  *startcheck.Rules
+	startRules  *startpolicy.Rules
 
 	mode mode
 	// applier builds the candidates. It is nil in desiredOnly.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -14,23 +14,23 @@ import (
 )
 
 // newStartRules returns the rules of the source's request. They keep its documents, even if a hold later sets those aside.
-func (s *source) newStartRules(ctx context.Context, op *Operation) *startcheck.Rules {
-	r := startcheck.Request{Trigger: s.request.Trigger, Selects: s.selection.Limited() || len(s.request.Files) > 0,
+func (s *source) newStartRules(ctx context.Context, op *Operation) *startpolicy.Rules {
+	r := startpolicy.Request{Trigger: s.request.Trigger, Selects: s.selection.Limited() || len(s.request.Files) > 0,
 		Approved: op.Runner.Review.ApprovedUnits(), Released: s.request.ResumeScope.Units}
 	if s.mode == documents {
 		r.Documents, r.Whole = s.applier.Documents(), s.request.WholeEnvironment()
 	}
-	return startcheck.New(ctx, op.Runner, s.view, r)
+	return startpolicy.New(ctx, op.Runner, s.view, r)
 }
 
 // verdict says whether the run starts a Unit of a view.
-func (s *source) verdict(ctx context.Context, view *environment.View, name string) (startcheck.Decision, error) {
+func (s *source) verdict(ctx context.Context, view *environment.View, name string) (startpolicy.Decision, error) {
 	return s.startRules.Decide(ctx, view, name, s.request.reapplied().repairs(name))
 }
 
 // verdictsOn returns the verdicts on the Units of a preview.
-func (s *source) verdictsOn(ctx context.Context, p preview) map[string]startcheck.Decision {
-	view, verdicts := p.view.WithState(p.next.State), map[string]startcheck.Decision{}
+func (s *source) verdictsOn(ctx context.Context, p preview) map[string]startpolicy.Decision {
+	view, verdicts := p.view.WithState(p.next.State), map[string]startpolicy.Decision{}
 	for _, name := range p.next.Covered() {
 		verdicts[name], _ = s.verdict(ctx, view, name) // an error is reported when the run reaches the Unit
 	}
@@ -47,7 +47,7 @@ func (l *ledger) updateVerdict(name string) error {
 	if errors.Is(err, context.Canceled) { // nothing starts any more, and the result must still list the Units
 		return nil
 	}
-	if verdict != startcheck.Start {
+	if verdict != startpolicy.Start {
 		l.restrained[name] = verdict
 		l.tracker.Touch(name) // a producer may run, or a hold may end, while this Unit stays the same
 	}
@@ -56,34 +56,34 @@ func (l *ledger) updateVerdict(name string) error {
 
 // withdrawn reports whether a ready Unit does not start because its document was removed.
 func (l *ledger) withdrawn(name string, status observed.Status) bool {
-	return status.Condition == observed.Ready && l.restrained[name] == startcheck.Removed
+	return status.Condition == observed.Ready && l.restrained[name] == startpolicy.Removed
 }
 
 // frozen reports whether a ready Unit does not start because of a manual hold.
 func (l *ledger) frozen(name string, status observed.Status) bool {
-	return status.Condition == observed.Ready && l.restrained[name] == startcheck.Frozen
+	return status.Condition == observed.Ready && l.restrained[name] == startpolicy.Frozen
 }
 
 // explainStartVerdict adds the verdict on a Unit to its result. For a failure, it adds that of the next push or schedule.
 func (res result) explainStartVerdict(ctx context.Context, r *report.UnitResult) {
 	//exhaustive:enforce
 	switch res.ledger.restrained[r.Unit] {
-	case startcheck.Start:
+	case startpolicy.Start:
 		if r.FailedToApply() {
 			r.Retry = res.nextRetry(ctx, r.Unit)
 		}
-	case startcheck.Removed:
+	case startpolicy.Removed:
 		r.Outcome, r.Reason = report.Unchanged, reason.DocumentRemoved.List()
 		r.DeleteWith = res.source.startRules.Deletion(ctx, r.Unit)
-	case startcheck.Failed:
+	case startpolicy.Failed:
 		r.Retry = res.requestedRetry(ctx, r.Unit)
 		if !r.Is(report.Failed) { // the error of its next document is more useful
 			r.Reason = reason.FailedEarlier.List()
 			r.Fail(r.Reason.String())
 		}
-	case startcheck.Held:
+	case startpolicy.Held:
 		r.Reason = r.Reason.And(reason.RepairHeld.List())
-	case startcheck.Frozen:
+	case startpolicy.Frozen:
 		if !r.Is(report.Failed) { // the error of its next document is more useful
 			r.Outcome, r.Reason = report.Unchanged, reason.ChangeHeld.List()
 		}
@@ -113,7 +113,7 @@ func (res result) nextRetry(ctx context.Context, name string) report.Retry {
 	switch verdict, err := res.source.startRules.NextRoutine().Decide(ctx, res.view, name, false); {
 	case err != nil, ctx.Err() != nil:
 		return report.RetryUnknown
-	case verdict != startcheck.Start:
+	case verdict != startpolicy.Start:
 		return res.requestedRetry(ctx, name)
 	case res.view.IsPromoted(), !needsDriver(res.view.State, name):
 		return report.RetryUnknown
@@ -124,7 +124,7 @@ func (res result) nextRetry(ctx context.Context, name string) report.Retry {
 // requestedRetry says how a user repeats a failed deployment that no routine run repeats.
 func (res result) requestedRetry(ctx context.Context, name string) report.Retry {
 	verdict, _ := res.source.startRules.NextAttempt().Decide(ctx, res.view, name, false) // an error gives Start
-	if verdict == startcheck.Failed {
+	if verdict == startpolicy.Failed {
 		return report.RetryInNewRun
 	}
 	return report.RetryOnRequest

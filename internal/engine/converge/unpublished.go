@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -36,7 +36,7 @@ func (op *Operation) PossibleActions(view *environment.View, next *observed.Stat
 
 // PlanActions plans the result of PossibleActions. The view after has the unpublished commit. The converge must be given the Shown.
 func (op *Operation) PlanActions(ctx context.Context, view, after *environment.View,
-	acts []report.PlannedAction) ([]report.UnitResult, *review.Shown, error) {
+	acts []report.PlannedAction) ([]report.UnitResult, *planreview.Shown, error) {
 	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, nil, err

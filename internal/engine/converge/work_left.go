@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -52,7 +52,7 @@ func (op *Operation) outdatedConsumers(ctx context.Context, view *environment.Vi
 	for _, producer := range producers {
 		units = lists.AppendNew(units, view.State.Consumers(producer)...)
 	}
-	removals := removal.Find(ctx, op.Environments, view, nil)
+	removals := undeclared.Find(ctx, op.Environments, view, nil)
 	return slices.DeleteFunc(units, func(name string) bool {
 		status, _ := view.State.Status(name) // the Unit's own runs report an unreadable record
 		attempt, _ := view.State.Attempt(name)

@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 )
 
 // cancelDeletion removes deletion marks. This is safe even after a partial teardown: its attempt record keeps the Unit from
@@ -60,13 +60,13 @@ func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 		return nil, err
 	}
 	if owner := roots.Stack(resource.StackOf(r.Name)); kind == "Unit" && owner != nil && owner.Metadata.Deletion != nil {
-		if whole := teardown.CancelStackRemedy(view.State, owner.Metadata); whole != nil {
+		if whole := finalizer.CancelStackRemedy(view.State, owner.Metadata); whole != nil {
 			return nil, report.Explain("`%s` is being deleted with its `Stack`", r.Name).Offering(whole...).Err()
 		}
-		_, tooLate := teardown.Cancel(view.State, "Stack", owner.Name)
+		_, tooLate := finalizer.Cancel(view.State, "Stack", owner.Name)
 		return nil, tooLate
 	}
-	c, err := teardown.Cancel(view.State, kind, r.Name)
+	c, err := finalizer.Cancel(view.State, kind, r.Name)
 	if err != nil {
 		return nil, err
 	}

@@ -23,8 +23,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
@@ -206,7 +206,7 @@ func (op *Operation) markForDeletion(ctx context.Context, view *environment.View
 	if len(c.Edits) == 0 {
 		op.Report.Emit(report.Notef("DRY", "%s is marked for deletion already", r.Name))
 	} else {
-		op.Report.Emit(wouldMark(r.Name, view.Refs.Desired, teardown.Blockers(view.State, r.Name)))
+		op.Report.Emit(wouldMark(r.Name, view.Refs.Desired, finalizer.Blockers(view.State, r.Name)))
 		op.noteRetentions(view.State, c.Units)
 	}
 	return publish.Result{View: view}, c, nil

@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // checkNotMoving refuses to mark a Unit or Stack that a document of the worktree takes over with movedFrom.
 func (op *Operation) checkNotMoving(view *environment.View, r Request) error {
 	kind := cmp.Or(r.Kind, "Unit")
-	heir := removal.NewPendingMoves(op.Environments.Work, view.Scope, view.State, nil).NewName(kind, r.Name)
+	heir := undeclared.NewPendingMoves(op.Environments.Work, view.Scope, view.State, nil).NewName(kind, r.Name)
 	if heir == "" {
 		return nil
 	}

@@ -12,13 +12,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 )
 
 // An opaque cleanup root is a file on the desired branch that wraps the document of a Unit which could not be read any more. That Unit's
@@ -102,7 +102,7 @@ func AuthoredKind(ctx context.Context, repository *environment.Repository, s *en
 	if err != nil {
 		return "", err
 	}
-	file, err := removal.UnitFile(tree, s, unit)
+	file, err := undeclared.UnitFile(tree, s, unit)
 	if err != nil || file == "" {
 		return "", err
 	}
@@ -186,7 +186,7 @@ func (op *Operation) changeOpaque(ctx context.Context, t environment.Target, nam
 // waits. identity has the fields for the candidate ID.
 func opaqueChange(view *environment.View, operation publish.Operation, message, unit string, identity []document.Field,
 	edits ...gitstate.Edit) (*publish.Change, error) {
-	blocks, err := teardown.WithoutBlock(view.Desired, unit)
+	blocks, err := finalizer.WithoutBlock(view.Desired, unit)
 	return &publish.Change{Operation: operation, Context: document.NewMap(identity...), Message: message,
 		Edits: append(edits, blocks...), Units: []string{unit}}, err
 }

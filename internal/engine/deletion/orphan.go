@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // deleteKeepingResources stops managing a Unit, or a Stack and its Units. One commit replaces the documents by tombstones, so no
@@ -56,7 +56,7 @@ func (op *Operation) deleteKeepingResources(ctx context.Context, view *environme
 	}
 	for _, u := range units {
 		evidence := &resource.TeardownEvidence{
-			Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: teardown.Generation(u.Metadata),
+			Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: finalizer.Generation(u.Metadata),
 			DesiredRevision: desiredRevision, EffectLeaseRef: view.LeaseRef(),
 			Details: document.NewMap(document.NewField("resourcesKept", document.NewBool(true))),
 		}
@@ -77,14 +77,14 @@ func OrphanEdits(view *environment.View, r Request) (units []*observed.Unit, edi
 		if err != nil {
 			return nil, nil, err
 		}
-		if edits, err = teardown.ReleaseRoot(root); err != nil {
+		if edits, err = finalizer.ReleaseRoot(root); err != nil {
 			return nil, nil, err
 		}
-		units = teardown.Members(view.State, root)
+		units = finalizer.Members(view.State, root)
 		blocked = slices.DeleteFunc(view.State.Blocks.Units(), func(name string) bool { return resource.StackOf(name) != r.Name })
 	case LeavesStack(view.State, r):
 		u := view.State.Unit(r.Name)
-		if edits, err = teardown.Cascade(view.Desired, view.State, u); err != nil {
+		if edits, err = finalizer.Cascade(view.Desired, view.State, u); err != nil {
 			return nil, nil, err
 		}
 		units = []*observed.Unit{u}
@@ -96,13 +96,13 @@ func OrphanEdits(view *environment.View, r Request) (units []*observed.Unit, edi
 		units = []*observed.Unit{u}
 	}
 	for _, u := range units {
-		own, err := teardown.Release(view.State, u, view.LeaseRef())
+		own, err := finalizer.Release(view.State, u, view.LeaseRef())
 		if err != nil {
 			return nil, nil, err
 		}
 		edits = append(edits, own...)
 	}
-	blocks, err := teardown.WithoutBlock(view.Desired, blocked...)
+	blocks, err := finalizer.WithoutBlock(view.Desired, blocked...)
 	return units, append(edits, blocks...), err
 }
 

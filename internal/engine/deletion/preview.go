@@ -9,9 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // OfUnit reports whether the request deletes a single Unit. The converge that follows it then runs no other.
@@ -108,7 +108,7 @@ func draftOf(ctx context.Context, view *environment.View, c *publish.Change) (*o
 // not leaving themselves.
 func (op *Operation) teardownReason(state *observed.State, unit string, cause reason.Kind, leaving []string) reason.List {
 	why := cause.List().And(reason.Text(op.retention(state, unit)))
-	staying := slices.DeleteFunc(teardown.Blockers(state, unit), func(name string) bool { return slices.Contains(leaving, name) })
+	staying := slices.DeleteFunc(finalizer.Blockers(state, unit), func(name string) bool { return slices.Contains(leaving, name) })
 	if len(staying) == 0 {
 		return why
 	}

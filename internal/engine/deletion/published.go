@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // This file handles Units whose manifests another controller delivers. Their manifests leave the desired branch with them, and that
@@ -55,7 +55,7 @@ func manualTeardown(view *environment.View, u *observed.Unit) (steps []remedy.Re
 // manualTeardownBlockers returns the dependents that keep a marked Unit from being finalized by hand. An external Unit that its Stack still
 // declares is not kept by the Stack's other Units, because they could leave only with the Stack, and that would mark them for deletion.
 func manualTeardownBlockers(state *observed.State, u *observed.Unit) []string {
-	blockers := teardown.Dependents(state, u.Name)
+	blockers := finalizer.Dependents(state, u.Name)
 	roots, _ := state.Roots.All() // an unreadable Stack is among the blockers
 	stack := roots.Stack(resource.StackOf(u.Name))
 	isDeclared := stack != nil && stack.Metadata.Deletion == nil && stack.ProjectedUnits().Has(path.Base(u.Name))

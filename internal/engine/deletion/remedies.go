@@ -5,7 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 )
 
 // DropRemedy returns the operation that removes a desired Unit which was never deployed. It returns nil for any other Unit, and for one that
@@ -15,7 +15,7 @@ import (
 func DropRemedy(view *environment.View, unit string) []remedy.Remedy {
 	metadata := view.State.Unit(unit).Metadata
 	receipt, err := view.State.LastReceipt(unit)
-	needed := metadata.Owner != nil || len(teardown.Blockers(view.State, unit)) > 0
+	needed := metadata.Owner != nil || len(finalizer.Blockers(view.State, unit)) > 0
 	mayBeDeployed := err != nil || receipt != nil || view.State.Unit(unit).DeliveredExternally()
 	if mayBeDeployed || needed {
 		return nil

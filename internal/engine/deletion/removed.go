@@ -9,12 +9,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 )
 
 // deleteRemoved implements `delete removed`. In one commit, it marks every desired Unit and Stack that has no document at
@@ -42,7 +42,7 @@ func (op *Operation) deleteRemoved(ctx context.Context, view *environment.View, 
 		return publish.Result{}, nil, err
 	}
 	for _, name := range c.Units {
-		staying := slices.DeleteFunc(teardown.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
+		staying := slices.DeleteFunc(finalizer.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
 		op.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
 	}
 	op.noteRetentions(view.State, c.Units)
@@ -63,9 +63,9 @@ func (op *Operation) readHead(ctx context.Context, view *environment.View) (*bui
 // if there are none.
 func (op *Operation) removalChange(ctx context.Context, view *environment.View, documents *builder.Documents) (*publish.Change, error) {
 	var requests []Request
-	isAuthored := removal.AuthoredIn(op.Environments, documents, view.Scope, view.State)
+	isAuthored := undeclared.AuthoredIn(op.Environments, documents, view.Scope, view.State)
 	for _, name := range view.State.Names() {
-		root, removed := removal.Unauthored(view.State, name, isAuthored)
+		root, removed := undeclared.Unauthored(view.State, name, isAuthored)
 		if r := (Request{Kind: root.Kind, Name: root.Name, UID: root.UID}); removed && !slices.Contains(requests, r) {
 			requests = append(requests, r)
 		}

@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A Stack is deleted together with its Units, and is finalized after them. A StackTemplate is finalized after the
@@ -41,7 +41,7 @@ func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units [
 		return nil, nil, fmt.Errorf("mark %s %s for deletion: %w", r.Kind, r.Name, err)
 	}
 	edits = []gitstate.Edit{{Path: root.Path, Content: data}}
-	for _, u := range teardown.Members(view.State, root) {
+	for _, u := range finalizer.Members(view.State, root) {
 		if u.Metadata.Deletion != nil {
 			continue
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -24,7 +24,7 @@ type Deployment struct {
 	Units, Reapplied []string
 	EqualInputs      runner.EqualInputs
 	// Shown receives the plans.
-	Shown *review.Shown
+	Shown *planreview.Shown
 }
 
 // PlanDeployment returns the plans of the Units that have something to do, for the question of a converge. It runs no guard, because the

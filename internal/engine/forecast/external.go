@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -190,7 +190,7 @@ func (op *Operation) nested(prefix string) *Operation {
 	nested := *op
 	config := op.Runner.Config
 	config.Emit = withExternalNames(prefix, config.Emit)
-	config.Review = review.Policy{Mode: review.Warn} // records the plan after a lift, and applies no rule of the outer plan
+	config.Review = planreview.Policy{Mode: planreview.Warn} // records the plan after a lift, and applies no rule of the outer plan
 	nested.Runner = runner.New(config)
 	nested.Report.Emit = withExternalNames(prefix, op.Report.Emit)
 	return &nested

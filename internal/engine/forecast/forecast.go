@@ -13,8 +13,8 @@ package forecast
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/edits"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -29,7 +29,7 @@ type Operation struct {
 	Environments *environment.Repository
 	Apply        *apply.Operation
 	Runner       *runner.Executor
-	Timeline     *timeline.Describer
+	Timeline     *releasenotes.Describer
 	Report       operation.Reporter
 }
 

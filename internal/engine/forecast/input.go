@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -57,9 +57,9 @@ type Input struct {
 
 	// These are the fields of a planning.
 	proposal   *proposal
-	promotion  *review.Promotion
+	promotion  *planreview.Promotion
 	rolledBack []string
-	shown      *review.Shown
+	shown      *planreview.Shown
 }
 
 // Open starts the run of a plan. It reads the environment and the documents of a request, and logs how they get deployed.

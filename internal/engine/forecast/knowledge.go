@@ -20,7 +20,7 @@ type knowledge struct {
 	drivers driver.Registry
 	// recorded is set if the drivers' plans are recorded for a review, and static if no driver may run.
 	recorded, static bool
-	// reviewed is set if the recorded plans are also reported as reviews; see review.Policy.Quiet.
+	// reviewed is set if the recorded plans are also reported as reviews; see planreview.Policy.Quiet.
 	reviewed bool
 	// previewsRollback is set if the candidate restores Units.
 	previewsRollback bool

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -137,7 +137,7 @@ func (p *planning) results(ctx context.Context, isAuthored func(unit string) boo
 		p.explainStartVerdict(ctx, r)
 	}
 	if isAuthored != nil {
-		removal.MarkUnauthored(results, p.known.next, p.scope.Environment, isAuthored)
+		undeclared.MarkUnauthored(results, p.known.next, p.scope.Environment, isAuthored)
 		p.planRemovals(ctx, results)
 	}
 	p.warnOfIgnoredEdits(ctx, results)

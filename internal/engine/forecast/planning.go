@@ -8,11 +8,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/edits"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -30,17 +30,17 @@ type planning struct {
 	// rolledBack are the Units that a rollback has restored.
 	rolledBack []string
 	// startRules is nil unless all documents are planned.
-	startRules *startcheck.Rules
+	startRules *startpolicy.Rules
 	// proposed is the existing candidate to plan; nil if documents are planned.
 	proposed *proposal
 	// promotion is set if that candidate is a promotion whose deployment follows without a change gate.
-	promotion *review.Promotion
+	promotion *planreview.Promotion
 	session   *runner.Session
 	workers   *runner.Pool
 	// equalInputs is the environment's policy.
 	equalInputs runner.EqualInputs
 	// shown is set if a question follows, and reapplied only for a Deployment.
-	shown     *review.Shown
+	shown     *planreview.Shown
 	reapplied []string
 
 	// known has the current candidate and the finished plans.

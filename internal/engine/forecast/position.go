@@ -6,7 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -42,13 +42,13 @@ func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desi
 }
 
 // changedSource returns the first changed line in a Unit's source files, or the zero value if it is unknown.
-func (s *summary) changedSource(ctx context.Context, name string) timeline.SourceChange {
+func (s *summary) changedSource(ctx context.Context, name string) releasenotes.SourceChange {
 	old, next := s.known.current(name), s.known.next.Unit(name)
 	if old == nil || next == nil {
-		return timeline.SourceChange{}
+		return releasenotes.SourceChange{}
 	}
 	if old.Source() == nil || next.Source() == nil {
-		return timeline.SourceChange{}
+		return releasenotes.SourceChange{}
 	}
 	return s.changedLine(ctx, old.Source().Revision, next.Source().Revision, next.Unit)
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -17,7 +17,7 @@ import (
 // the promotion, and the Applier builds the later dependency levels on it. The selection is that of the converge. shown receives the
 // plans, and may be nil. The run has the approval codes that the converge will need, unless a change gate comes first.
 func (op *Operation) PlanPromotion(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier,
-	selection workset.Selection, shown *review.Shown, promotion review.Promotion) (operation.Outcome, error) {
+	selection workset.Selection, shown *planreview.Shown, promotion planreview.Promotion) (operation.Outcome, error) {
 	start := op.Report.Now()
 	in := Input{View: view, shown: shown, Request: Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: selection.Units,
 		WithoutDependencies: true, Skip: selection.Skip}}
@@ -67,5 +67,5 @@ func (p *planning) authoredAtHead(ctx context.Context) func(unit string) bool {
 	if err != nil {
 		return nil // an invalid document at HEAD must not stop a hotfix
 	}
-	return removal.NotRemovedIn(ctx, p.op.Environments, documents, p.view, p.known.next)
+	return undeclared.NotRemovedIn(ctx, p.op.Environments, documents, p.view, p.known.next)
 }

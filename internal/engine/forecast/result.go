@@ -8,14 +8,14 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A summary turns the finished plans into the results of the report. It gives each Unit a document diff, a position for
@@ -31,7 +31,7 @@ type summary struct {
 	// unverified is set if the planned candidate claims to approve later levels, but they cannot be planned.
 	unverified bool
 	// changedLine finds the first line that differs in a Unit's source files.
-	changedLine func(ctx context.Context, before, now string, u *resource.Unit) timeline.SourceChange
+	changedLine func(ctx context.Context, before, now string, u *resource.Unit) releasenotes.SourceChange
 }
 
 // addPlan copies a Unit's plan, if it has one, into its result. It returns the plan's own certainty, which complete
@@ -188,7 +188,7 @@ func (s *summary) teardownReason(name string, d *desired.Decision) reason.List {
 	default:
 		why = reason.List{{Kind: reason.RecreatedAsKind, From: u.Kind, To: d.Declaration.Kind(), File: d.Declaration.File}}
 	}
-	if blockers := teardown.Blockers(s.certain, name); len(blockers) > 0 {
+	if blockers := finalizer.Blockers(s.certain, name); len(blockers) > 0 {
 		return why.And(reason.TeardownWaits.Naming(blockers...))
 	}
 	return why

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -69,7 +69,7 @@ func (p *planning) stateOf(ctx context.Context, name string) (schedule.State, er
 		return schedule.Settled, err
 	}
 	runsAlthoughClean := status.Condition == observed.Clean && (p.forces(name) || p.known.rereadReason(name) != nil)
-	starts := status.Condition == observed.Ready && p.verdict(ctx, name) != startcheck.Removed
+	starts := status.Condition == observed.Ready && p.verdict(ctx, name) != startpolicy.Removed
 	if starts || runsAlthoughClean {
 		return schedule.Ready, nil
 	}

@@ -5,24 +5,24 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/startcheck"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // followStartRules makes a plan of all documents ask the rules of the converge that it predicts. For a pull request, that is a push.
 func (p *planning) followStartRules(ctx context.Context) {
-	r := startcheck.Request{Selects: p.units().ByName(), Documents: p.applier.Documents(), Whole: true}
+	r := startpolicy.Request{Selects: p.units().ByName(), Documents: p.applier.Documents(), Whole: true}
 	if p.request.Unmerged {
-		r.Trigger = startcheck.Routine
+		r.Trigger = startpolicy.Routine
 	}
-	p.startRules = startcheck.New(ctx, p.op.Runner, p.view, r)
+	p.startRules = startpolicy.New(ctx, p.op.Runner, p.view, r)
 }
 
 // verdict says whether the predicted converge starts a Unit.
-func (p *planning) verdict(ctx context.Context, name string) startcheck.Decision {
+func (p *planning) verdict(ctx context.Context, name string) startpolicy.Decision {
 	if p.startRules == nil {
-		return startcheck.Start
+		return startpolicy.Start
 	}
 	verdict, _ := p.startRules.Decide(ctx, p.view.WithState(p.known.next), name, false) // a Unit that may start is planned
 	return verdict
@@ -30,7 +30,7 @@ func (p *planning) verdict(ctx context.Context, name string) startcheck.Decision
 
 // explainStartVerdict marks a Unit that the converge does not start, because its document was removed.
 func (p *planning) explainStartVerdict(ctx context.Context, r *report.UnitResult) {
-	if p.verdict(ctx, r.Unit) == startcheck.Removed {
+	if p.verdict(ctx, r.Unit) == startpolicy.Removed {
 		r.Reason = reason.DocumentRemoved.List()
 		if r.Is(report.Waiting) {
 			r.Outcome = report.Unchanged
@@ -67,7 +67,7 @@ func (p *planning) reportFrozen(ctx context.Context, run *report.Run) {
 	}
 	frozen := slices.DeleteFunc(p.view.Origins().Frozen(), func(name string) bool {
 		verdict, _ := p.startRules.Decide(ctx, p.view, name, false) // the Unit's status reports an invalid record
-		return verdict != startcheck.Frozen
+		return verdict != startpolicy.Frozen
 	})
 	if len(frozen) == 0 {
 		return
@@ -86,8 +86,8 @@ func (p *planning) mayRepeatFailure(ctx context.Context, r report.UnitResult) bo
 	if p.startRules == nil || r.Teardown() || r.Held() {
 		return false
 	}
-	if next := p.verdict(ctx, r.Unit); next != startcheck.Start {
-		return next == startcheck.Failed
+	if next := p.verdict(ctx, r.Unit); next != startpolicy.Start {
+		return next == startpolicy.Failed
 	}
 	// The verdict is also Start if the Unit awaits or gets new values.
 	d := p.known.decision(r.Unit)
@@ -96,7 +96,7 @@ func (p *planning) mayRepeatFailure(ctx context.Context, r report.UnitResult) bo
 		return false
 	}
 	present, _ := p.startRules.Decide(ctx, p.view, r.Unit, false) // the Unit's status reports an invalid record
-	return present == startcheck.Failed
+	return present == startpolicy.Failed
 }
 
 // stoppedByFailures maps the Units whose failure the converge does not repeat, and their transitive consumers, to the Unit that has failed.
@@ -109,7 +109,7 @@ func (p *planning) stoppedByFailures(ctx context.Context) map[string]string {
 		switch {
 		case i >= 0 && !p.view.Origins().Hold(name).Restored():
 			stoppedBy[name] = stoppedBy[producers[i]]
-		case p.verdict(ctx, name) != startcheck.Failed:
+		case p.verdict(ctx, name) != startpolicy.Failed:
 		case !slices.ContainsFunc(slices.Concat(producers, p.known.externalProducers(name)), p.known.mayChange):
 			stoppedBy[name] = name
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -86,7 +86,7 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 // is unadopted. The codes of teardowns are still logged, in case this plan does not count as reviewed.
 func (p *planning) dropReviewableCodes(results []report.UnitResult) {
 	beyondReview := slices.ContainsFunc(results, func(r report.UnitResult) bool {
-		return r.NeededApproval != "" && (len(r.GuardedData) > 0 || r.Rejected() || review.Unadopted(p.known.next, r.Unit))
+		return r.NeededApproval != "" && (len(r.GuardedData) > 0 || r.Rejected() || planreview.Unadopted(p.known.next, r.Unit))
 	})
 	if p.session.Policy().GuardsLosses() || beyondReview {
 		return

@@ -7,8 +7,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // warnOfIgnoredEdits names the files that each teardown would not use. A teardown runs the Unit's pinned source, so a later edit that
@@ -29,7 +29,7 @@ func (p *planning) warnOfIgnoredEdits(ctx context.Context, results []report.Unit
 		switch {
 		case !slices.Contains(p.view.State.Deleting(), r.Unit):
 			warning = warning.Advising("to use them, deploy them before you remove the document")
-		case teardown.CancelRemedy(p.view.State, r.Unit) != nil:
+		case finalizer.CancelRemedy(p.view.State, r.Unit) != nil:
 			warning = warning.Advising("to use them, cancel the deletion and deploy them first")
 		}
 		r.AddWarning(warning)

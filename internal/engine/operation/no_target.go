@@ -3,13 +3,13 @@ package operation
 import (
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 )
 
 // A NoTargetError is the usage error of a rollback without a revision.
 type NoTargetError struct {
 	// Targets are the states that can be restored, newest first.
-	Targets []timeline.Event
+	Targets []releasenotes.Event
 	// Listing continues the message. It introduces Table, which has the targets as text, or says that there are none.
 	Listing, Table string
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -87,7 +87,7 @@ type Deployment struct {
 	// Confirmed are the actions that the user has confirmed together with the publication.
 	Confirmed []report.PlannedAction
 	// Shown has the plans of that question, and is nil if it had none.
-	Shown *review.Shown
+	Shown *planreview.Shown
 }
 
 // Published returns the step outputs that describe the publication.

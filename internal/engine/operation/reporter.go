@@ -213,7 +213,7 @@ func (rep Reporter) Invalid(results []report.UnitResult) {
 	}
 }
 
-// Unauthored logs the Units that removal.MarkUnauthored marked.
+// Unauthored logs the Units that undeclared.MarkUnauthored marked.
 func (rep Reporter) Unauthored(results []report.UnitResult) {
 	for _, result := range results {
 		if result.DeleteWith != nil {

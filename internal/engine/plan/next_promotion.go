@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/check"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
+	"github.com/gitopsctr/gitopsctr/internal/engine/prcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -45,11 +45,11 @@ func (p nextPromotion) add(ctx context.Context, run *report.Run) (documents *bui
 	if a != nil {
 		documents = a.Documents()
 	}
-	if errors.As(err, new(check.MistakeError)) {
+	if errors.As(err, new(prcheck.MistakeError)) {
 		return nil, err
 	}
 	if err != nil {
-		if introduced := check.IntroducedErrors(ctx, p.forecast); introduced != nil {
+		if introduced := prcheck.IntroducedErrors(ctx, p.forecast); introduced != nil {
 			return nil, introduced
 		}
 		note := report.Explain("%s to `%s` cannot be planned", report.NextChanges(p.request.Trial), p.View.Environment).Quoting(err.Error()).Note("NEXT")
@@ -64,7 +64,7 @@ func (p nextPromotion) plan(ctx context.Context, a *apply.Applier) ([]report.Uni
 	if draft == nil {
 		return nil, err
 	}
-	if err := check.NextPromotion(ctx, draft); err != nil {
+	if err := prcheck.NextPromotion(ctx, draft); err != nil {
 		return nil, err
 	}
 	if err := draft.Applier.NoRevertedRename(ctx, draft.View, draft.Candidate); err != nil {
@@ -73,7 +73,7 @@ func (p nextPromotion) plan(ctx context.Context, a *apply.Applier) ([]report.Uni
 	results, err := draft.Plan(ctx)
 	if p.request.Trial {
 		for i := range results {
-			check.ExplainInTrial(&results[i], draft.Commit)
+			prcheck.ExplainInTrial(&results[i], draft.Commit)
 		}
 	}
 	return results, err

@@ -1,17 +1,17 @@
 // Package plan previews a converge for a user or a pull request. It makes the forecast, adds the plan of the next promotion, and applies
-// the rules of package check to the report. It writes no branch.
+// the rules of package prcheck to the report. It writes no branch.
 package plan
 
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/check"
+	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
-	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/prcheck"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -23,7 +23,7 @@ type Operation struct {
 	Apply        *apply.Operation
 	Forecast     *forecast.Operation
 	Promote      *promote.Operation
-	Gate         *gate.Operation
+	Gate         *changegate.Operation
 	Stages       *stage.Operation
 	Runner       *runner.Executor
 	Report       operation.Reporter
@@ -56,9 +56,9 @@ func (op *Operation) Plan(ctx context.Context, r Request) (operation.Outcome, er
 		next.addSourceEdits(ctx, in.Applier, &run)
 	}
 
-	pull := check.PullRequest{Forecast: f, Analyzer: op.Runner.Analyzer, Drivers: op.Runner.Drivers, Report: op.Report}
+	pull := prcheck.PullRequest{Forecast: f, Analyzer: op.Runner.Analyzer, Drivers: op.Runner.Drivers, Report: op.Report}
 	if r.WholeEnvironment() && documents != nil {
-		pull.IsAuthored = removal.NotRemovedIn(ctx, op.Environments, documents, in.View, f.Next())
+		pull.IsAuthored = undeclared.NotRemovedIn(ctx, op.Environments, documents, in.View, f.Next())
 	}
 	if run.Units, err = f.Results(ctx, pull.IsAuthored); err != nil {
 		return operation.Outcome{}, err

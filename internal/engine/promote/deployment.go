@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -45,7 +45,7 @@ func (p *promotion) affected(after *environment.View, c *desired.Candidate) []st
 	known := slices.Concat(after.State.Names(), after.State.Blocks.Units())
 	units := slices.Concat(selection.Named(known, named.Units, named.Stacks), p.withoutUnplanned(after, c.ChangedUnits()))
 	// A repeated promotion changes nothing, but must finish the work of the first one.
-	units = append(units, review.Policy{Approvals: p.order.Approvals}.ApprovedUnits()...)
+	units = append(units, planreview.Policy{Approvals: p.order.Approvals}.ApprovedUnits()...)
 	for _, name := range p.content.release.Names() {
 		status, err := after.State.Status(name)
 		settled := history.CleanOrPublished.Accepts(status)

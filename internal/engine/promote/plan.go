@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -74,7 +74,7 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	}
 	codes := slices.Concat(p.order.Approvals, p.order.LaterApprovals)
 	outcome, err := op.Forecast.PlanPromotion(ctx, run, view, after, next, deployed, p.order.Shown,
-		review.Promotion{Revision: after.Desired.Revision(), Immediate: p.order.BeforePublication, Approvals: codes})
+		planreview.Promotion{Revision: after.Desired.Revision(), Immediate: p.order.BeforePublication, Approvals: codes})
 	outcome.Promotion = pl.description.unpublished()
 	outcome.Idle, outcome.Tested = idle, tested
 	if err != nil || outcome.Record == nil {

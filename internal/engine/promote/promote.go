@@ -16,8 +16,8 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
@@ -98,7 +98,7 @@ type Request struct {
 	// BeforePublication marks a Plan that the same command publishes. It is refused whenever that publication would be.
 	BeforePublication bool
 	// Shown, if set, receives the plans of such a Plan, for a user who is asked about them.
-	Shown *review.Shown
+	Shown *planreview.Shown
 }
 
 // Promote builds and publishes the target's desired state, behind its change gate where there is one. The order of the steps decides

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -19,7 +19,7 @@ func (s sourcePicker) resolveRelease(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	name, isRelease := release.Parse(ctx, s.op.Environments.Store, source.Head, s.order.SourceDesiredRevision)
+	name, isRelease := releaselookup.Parse(ctx, s.op.Environments.Store, source.Head, s.order.SourceDesiredRevision)
 	if !isRelease {
 		return s.order.SourceDesiredRevision, nil
 	}
@@ -47,7 +47,7 @@ func (o opener) checkGivenRelease(ctx context.Context, target, from *environment
 		return nil
 	}
 	refusal := contradicts("another source desired revision")
-	name, isRelease := release.Parse(ctx, o.op.Environments.Store, revision, given)
+	name, isRelease := releaselookup.Parse(ctx, o.op.Environments.Store, revision, given)
 	if !isRelease {
 		return refusal
 	}
@@ -66,12 +66,12 @@ func (o opener) checkGivenRelease(ctx context.Context, target, from *environment
 }
 
 // newSearch returns a search of the source environment that starts at one of its states.
-func (op *Operation) newSearch(o order, target *environment.View, from *environment.Scope, start *sourceenv.Source) (release.Search, error) {
+func (op *Operation) newSearch(o order, target *environment.View, from *environment.Scope, start *sourceenv.Source) (releaselookup.Search, error) {
 	view, err := op.Environments.ReadAt(from, start.Desired, start.Observed)
 	if err != nil {
-		return release.Search{}, err
+		return releaselookup.Search{}, err
 	}
 	view = view.WithServiceUnits(target.State.ServiceUnits) // the target decides what is released together
-	return release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(o.Stacks, o.Units), Target: target,
+	return releaselookup.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(o.Stacks, o.Units), Target: target,
 		Specification: o.SpecificationRevision}, nil
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -14,7 +14,7 @@ import (
 // are the target without and with the promotion.
 func (p *promotion) resumeScope(ctx context.Context, before, after *environment.View) (workset.ResumeScope, error) {
 	released, err := p.releasedUnits(ctx, before, after)
-	approved := review.Policy{Approvals: p.order.Approvals}.ApprovedUnits()
+	approved := planreview.Policy{Approvals: p.order.Approvals}.ApprovedUnits()
 	return workset.Finishing(slices.DeleteFunc(released, p.applier.LeftOut().Has)...).Approving(approved), err
 }
 

@@ -3,7 +3,7 @@ package promote
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -35,6 +35,6 @@ func (p *promotion) sourceHasRun(ctx context.Context, view *environment.View) bo
 	if err != nil {
 		return false
 	}
-	_, err = search.Find(ctx, release.Name{Text: report.Abbreviate(p.envs.revision), Commit: p.envs.revision})
+	_, err = search.Find(ctx, releaselookup.Name{Text: report.Abbreviate(p.envs.revision), Commit: p.envs.revision})
 	return err == nil
 }

@@ -7,17 +7,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 )
 
 // selectTeardown is selectWork for a Unit that is marked for deletion. It does not wait for former consumers, so it is the way to destroy a
 // Unit before its successor is deployed.
 func (op *Operation) selectTeardown(ctx context.Context, view *environment.View, r Request, head string) (work, error) {
 	u := view.State.Unit(r.Unit)
-	blockers := teardown.Dependents(view.State, r.Unit)
+	blockers := finalizer.Dependents(view.State, r.Unit)
 	waiting := report.UnitResult{
 		Unit: u.Name, Kind: u.Kind, State: report.Wait, Outcome: report.Waiting, Producers: u.Producers(),
-		Reason: teardown.Pending(view.State, u, blockers),
+		Reason: finalizer.Pending(view.State, u, blockers),
 	}
 	retention := reason.Text(op.Runner.Drivers.Retention(u.Kind, u.Spec))
 	if r.Plan && len(blockers) == 0 {

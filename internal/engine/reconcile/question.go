@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -24,7 +24,7 @@ func (op *Operation) runConfirmed(ctx context.Context, session *runner.Session, 
 		}
 		return session.Run(ctx, t).UnitResult, nil
 	}
-	t.Shown = op.Runner.NewShown(review.AllChanges)
+	t.Shown = op.Runner.NewShown(planreview.AllChanges)
 	result, blocked := t.Shown.Judge(session.Run(ctx, t.AsPlan()).UnitResult)
 	if blocked { // no answer can approve this teardown
 		result.Action = report.Destroy

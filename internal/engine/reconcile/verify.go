@@ -9,8 +9,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -97,7 +97,7 @@ func (op *Operation) Verify(ctx context.Context, r VerifyRequest) (operation.Out
 
 // adviseDeletions offers to delete the Units that have not passed the check, and whose documents were removed.
 func (op *Operation) adviseDeletions(ctx context.Context, view *environment.View, units []report.UnitResult) {
-	removals := removal.Find(ctx, op.Environments, view, nil)
+	removals := undeclared.Find(ctx, op.Environments, view, nil)
 	for i, u := range units {
 		if !u.Is(report.Verified) {
 			units[i].DeleteWith = removals.Deletion(ctx, u.Unit)
@@ -155,7 +155,7 @@ func (op *Operation) verifyUnits(ctx context.Context, session *runner.Session, v
 // completeVerified sets the final state of each verified Unit, and adds the locations of each Unit's document and
 // Receipt.
 func (op *Operation) completeVerified(view *environment.View, units []report.UnitResult) error {
-	files, _ := removal.UnitFiles(op.Environments, view.Scope) // validate reports unreadable files
+	files, _ := undeclared.UnitFiles(op.Environments, view.Scope) // validate reports unreadable files
 	stackFiles, _ := authored.ByName(op.Environments.Work, authored.StacksOf(view.Project.EnvironmentsPath, view.Environment))
 	for i := range units {
 		u := &units[i]

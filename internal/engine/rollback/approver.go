@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -53,7 +53,7 @@ func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *r
 }
 
 // releaseSteps names the releases of all Units that a draft covers. If it repeats a rollback, they are those of that rollback.
-func (s *steps) releaseSteps(ctx context.Context, namer *timeline.Namer, view *environment.View, d draft) (steps []report.ReleaseStep) {
+func (s *steps) releaseSteps(ctx context.Context, namer *releasenotes.Namer, view *environment.View, d draft) (steps []report.ReleaseStep) {
 	before := view
 	if s.repeats != nil {
 		if then, err := view.WithDesired(s.repeats.Before); err == nil { // Walk has read that state

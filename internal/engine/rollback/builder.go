@@ -122,7 +122,7 @@ type RecordedRollback struct {
 	Restored []string
 }
 
-// Replay returns the edits of a recorded rollback. Package gate compares them with a candidate. Leases are not checked, because they do
+// Replay returns the edits of a recorded rollback. Package changegate compares them with a candidate. Leases are not checked, because they do
 // not affect the edits.
 func (m Preparer) Replay(ctx context.Context, view *environment.View, r RecordedRollback) ([]gitstate.Edit, error) {
 	b := m.begin(view, r.Selection)

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // checkLeases refuses a rollback while the driver of a Unit that it covers may be running. A full rollback covers all.
@@ -47,7 +47,7 @@ func (b *Builder) locks(ctx context.Context, view *environment.View, covers func
 // checkInventory checks that Units of the target can be deployed again. It refuses one that was being deleted, has an
 // unresolved reference, needs another driver version, has damaged rendered files or lacks a producer.
 func checkInventory(state *observed.State, units []string) error {
-	dependencies, err := teardown.Edges(state)
+	dependencies, err := finalizer.Edges(state)
 	if err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (b *Builder) checkReturns(view *environment.View, name string) error {
 	if now == nil || now.Metadata.Deletion == nil {
 		return nil
 	}
-	evidence, err := teardown.Evidence(view.Observed, now)
+	evidence, err := finalizer.Evidence(view.Observed, now)
 	if err != nil || evidence == nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -92,7 +92,7 @@ func (op *Operation) rolledBack(ctx context.Context, d draft) (r sourceenv.Rolle
 // earlierRelease returns the desired commit with the previous release of some promoted Units. It returns "" if that has withdrawn
 // changes too, or if a rollback to it would be refused.
 func (op *Operation) earlierRelease(ctx context.Context, rolledBack sourceenv.RolledBack, promoted *environment.View, units []string) string {
-	previous, err := release.Search{Reader: op.Apply.Builder.Trial(), View: promoted, Names: units}.Previous(ctx)
+	previous, err := releaselookup.Search{Reader: op.Apply.Builder.Trial(), View: promoted, Names: units}.Previous(ctx)
 	if err != nil {
 		return ""
 	}

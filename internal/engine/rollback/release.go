@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -17,9 +17,9 @@ import (
 func (op *Operation) resolveTarget(ctx context.Context, view *environment.View, r Request) (history.Previous, error) {
 	s := r.Selection
 	store, head := op.Environments.Store, view.Desired.Revision()
-	search := release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}
-	if s.ToDesiredRevision == release.Previous {
-		if commit, err := store.ResolveIn(ctx, head, release.Previous); err == nil { // a ref with that name
+	search := releaselookup.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}
+	if s.ToDesiredRevision == releaselookup.Previous {
+		if commit, err := store.ResolveIn(ctx, head, releaselookup.Previous); err == nil { // a ref with that name
 			return history.Previous{Revision: commit}, nil
 		}
 		previous, err := search.PreviousState(ctx, r.Repeated)
@@ -28,7 +28,7 @@ func (op *Operation) resolveTarget(ctx context.Context, view *environment.View, 
 		}
 		return previous, nil
 	}
-	name, isRelease := release.Parse(ctx, store, head, s.ToDesiredRevision)
+	name, isRelease := releaselookup.Parse(ctx, store, head, s.ToDesiredRevision)
 	if !isRelease {
 		return history.Previous{Revision: s.ToDesiredRevision}, nil
 	}

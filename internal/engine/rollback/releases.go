@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Releases returns up to limit releases of the selection of a request, newest first. The selection may name deleted Units and Stacks.
-func (op *Operation) Releases(ctx context.Context, r Request, limit int) ([]timeline.Event, error) {
+func (op *Operation) Releases(ctx context.Context, r Request, limit int) ([]releasenotes.Event, error) {
 	view, err := op.Environments.View(ctx, r.Target)
 	if err != nil {
 		return nil, err

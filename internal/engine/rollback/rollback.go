@@ -11,9 +11,9 @@ import (
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -31,7 +31,7 @@ type Operation struct {
 	Rollbacks    Preparer
 	Runner       *runner.Executor
 	Analyzer     *ownership.Analyzer
-	Timeline     *timeline.Describer
+	Timeline     *releasenotes.Describer
 	Report       operation.Reporter
 	Converge     Previewer
 	Forecast     *forecast.Operation
@@ -43,7 +43,7 @@ type Previewer interface {
 	// PossibleActions lists its actions for some Units.
 	PossibleActions(view *environment.View, next *observed.State, selection workset.Selection) ([]report.PlannedAction, error)
 	// PlanActions plans them. A Unit whose plan fails is listed as such.
-	PlanActions(ctx context.Context, view, after *environment.View, acts []report.PlannedAction) ([]report.UnitResult, *review.Shown, error)
+	PlanActions(ctx context.Context, view, after *environment.View, acts []report.PlannedAction) ([]report.UnitResult, *planreview.Shown, error)
 }
 
 // A Request asks to publish an earlier desired state again, whole or for some Units.

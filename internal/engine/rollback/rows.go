@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -14,7 +14,7 @@ import (
 
 // A row is one entry in the list of rollback targets.
 type row struct {
-	timeline.Event
+	releasenotes.Event
 	state   *gitstate.Snapshot
 	release *history.Release
 	// complete is set once the list has reached a commit of an earlier deployment.
@@ -24,7 +24,7 @@ type row struct {
 // fold adds an earlier commit to a row, if it belongs to the same deployment. The row takes its description from the earliest commit,
 // which started the deployment. selective is set if the user selected Units. Commits that touch none of them are then ignored, and if
 // the target itself touches none, it takes its time and author from the newest commit that does.
-func (r *row) fold(earlier timeline.Event, selective bool) {
+func (r *row) fold(earlier releasenotes.Event, selective bool) {
 	if selective && len(earlier.Units) == 0 {
 		return
 	}

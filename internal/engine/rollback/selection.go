@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // An omission is the reason why a rollback leaves out a Unit that its selection reaches.
@@ -69,7 +69,7 @@ func (b *Builder) expandRequest(view *environment.View) error {
 		case now == nil:
 			return view.UnknownUnit(name, b.current.Names())
 		case now.Metadata.Deletion != nil:
-			return beingDeleted(name, teardown.CancelRemedy(b.current, name))
+			return beingDeleted(name, finalizer.CancelRemedy(b.current, name))
 		default:
 			units = append(units, name)
 		}
@@ -147,7 +147,7 @@ func (b *Builder) selectAll(ctx context.Context, view *environment.View) (err er
 
 // leaveOutDeletedStacks leaves out the Units of the target's Stacks that are deleted now, and the Units that depended on them.
 func (b *Builder) leaveOutDeletedStacks() error {
-	edges, err := teardown.Edges(b.historic)
+	edges, err := finalizer.Edges(b.historic)
 	if err != nil {
 		return err
 	}
@@ -211,7 +211,7 @@ func (b *Builder) stackBeingDeleted(name string) error {
 	if root == nil {
 		return cmp.Or(err, fmt.Errorf("the Stack %s is being deleted; roll back other Stacks", name))
 	}
-	return beingDeleted(name, teardown.CancelStackRemedy(b.current, root.Metadata))
+	return beingDeleted(name, finalizer.CancelStackRemedy(b.current, root.Metadata))
 }
 
 // beingDeleted refuses the rollback of a marked Unit or Stack. cancel is empty if its deletion can no longer be cancelled.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -24,9 +24,9 @@ func (op *Operation) SourceCommit(ctx context.Context, r Request) (string, error
 	if err != nil {
 		return "", err
 	}
-	search := release.Search{Reader: op.Apply.Builder.Trial(), View: view, Names: slices.Concat(r.Stacks, r.Units)}
+	search := releaselookup.Search{Reader: op.Apply.Builder.Trial(), View: view, Names: slices.Concat(r.Stacks, r.Units)}
 	for _, commit := range sourceCommits(target, search.Names) {
-		revision, err := search.Find(ctx, release.Name{Text: commit, Commit: commit})
+		revision, err := search.Find(ctx, releaselookup.Name{Text: commit, Commit: commit})
 		if err != nil {
 			continue // the environment has not run that commit
 		}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -57,7 +57,7 @@ type publication struct {
 	draft   draft
 	outcome publish.Result
 	// shown has the plans of the question, or is nil.
-	shown *review.Shown
+	shown *planreview.Shown
 }
 
 func (op *Operation) newSteps(r Request, view *environment.View, repeats *holds.Rollback, start time.Time) *steps {

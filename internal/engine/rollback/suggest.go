@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -50,7 +50,7 @@ func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deplo
 	}
 	services := servicesToRestore(graph, changed, failed)
 	s, _ := selectionOf(services)
-	revision, err := release.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}.Previous(ctx)
+	revision, err := releaselookup.Search{Reader: op.Apply.Builder, View: view, Names: slices.Concat(s.Stacks, s.Units)}.Previous(ctx)
 	if s.ToDesiredRevision = revision; err != nil || op.AlreadyRuns(ctx, view, s) {
 		return nil
 	}

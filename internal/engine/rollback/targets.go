@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -35,7 +35,7 @@ const maxTargets = 200
 // One deployment can make several desired commits, one for each dependency level. Only the last of them is a useful target,
 // because Units still wait in the others. So each target is listed once, with the earlier commits of its deployment folded
 // in.
-func (op *Operation) RollbackTargets(ctx context.Context, r Request, limit int) ([]timeline.Event, error) {
+func (op *Operation) RollbackTargets(ctx context.Context, r Request, limit int) ([]releasenotes.Event, error) {
 	view, err := op.Environments.View(ctx, r.Target)
 	if err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func (op *Operation) RollbackTargets(ctx context.Context, r Request, limit int) 
 			rows[len(rows)-1].fold(event, r.limited())
 		}
 	}
-	var targets []timeline.Event
+	var targets []releasenotes.Event
 	namer := op.Timeline.NewNamer(view.Scope)
 	for _, row := range rows {
 		outcome, err := releases.outcomeOf(ctx, row.release)
@@ -144,7 +144,7 @@ func (op *Operation) rehearse(ctx context.Context, view *environment.View, b *Bu
 var fullRevision = regexp.MustCompile(`\b[0-9a-f]{40}\b`)
 
 // describeChange names a change by its promotion or source commit.
-func (op *Operation) describeChange(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event timeline.Event) string {
+func (op *Operation) describeChange(ctx context.Context, s *environment.Scope, at *gitstate.Snapshot, event releasenotes.Event) string {
 	what := fullRevision.ReplaceAllStringFunc(event.What, report.Abbreviate)
 	if event.What != apply.DocumentsPurpose(s.Environment, &builder.Documents{}, "").Message {
 		return what
@@ -166,7 +166,7 @@ func (op *Operation) describeChange(ctx context.Context, s *environment.Scope, a
 }
 
 // asReleases describes targets in the words of the terminal and the pages, instead of by their commit messages.
-func asReleases(targets []timeline.Event) []timeline.Event {
+func asReleases(targets []releasenotes.Event) []releasenotes.Event {
 	targets = slices.Clone(targets)
 	for i, t := range targets {
 		targets[i].What = t.Release.Description(report.LongestSubject) + " (" + string(t.Release.State) + ")"
@@ -185,5 +185,5 @@ func (op *Operation) noTarget(ctx context.Context, r Request) error {
 		return &operation.NoTargetError{Listing: fmt.Sprintf("; %s has no earlier state in which %s worked", r.Environment, units)}
 	}
 	return &operation.NoTargetError{Targets: targets, Listing: fmt.Sprintf("; the states of %s in which %s worked:\n", r.Environment, units),
-		Table: op.Runner.Masker.String(timeline.HistoryTable(asReleases(targets), op.Report.Now()))}
+		Table: op.Runner.Masker.String(releasenotes.HistoryTable(asReleases(targets), op.Report.Now()))}
 }

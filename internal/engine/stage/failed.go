@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	releases "github.com/gitopsctr/gitopsctr/internal/deploy/release"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -116,7 +116,7 @@ func (op *Operation) rollbacksOf(ctx context.Context, view *environment.View, fa
 // unless the last release changed only its undeclared producers. Those are then returned as one service.
 func (op *Operation) lastReleased(ctx context.Context, view *environment.View, graph *selection.Graph, unit string) (selection.Service, string, error) {
 	service := graph.ServiceOf(unit)
-	search := releases.Search{Reader: op.Apply.Builder, View: view, Names: service.Units}
+	search := releaselookup.Search{Reader: op.Apply.Builder, View: view, Names: service.Units}
 	if producers := graph.UndeclaredProducers(service.Units); len(producers) > 0 {
 		wider := search
 		wider.Names = slices.Concat(service.Units, producers)

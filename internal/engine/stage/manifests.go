@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 )
 
 // approveManifests returns the Approval of some codes if one of them is for manifests that another controller deploys, and that the job's
@@ -16,7 +16,7 @@ func (c *check) approveManifests(ctx context.Context, codes []string) (*Approval
 	delivers := func(name string) bool {
 		return view.State.Unit(name) != nil && view.State.Unit(name).DeliveredExternally()
 	}
-	approved := review.Policy{Approvals: codes}.ApprovedUnits()
+	approved := planreview.Policy{Approvals: codes}.ApprovedUnits()
 	if view.Gated() || len(view.Origins().Freezing(approved)) > 0 || !slices.ContainsFunc(view.State.Names(), delivers) {
 		return nil, nil
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -122,7 +122,7 @@ func (c *check) deletionsOf(ctx context.Context, units []string) (deletions []re
 	for i, name := range units {
 		results[i].Unit = name
 	}
-	removal.MarkUnauthored(results, view.State, view.Environment, removal.NotRemovedIn(ctx, c.op.Environments, documents, view, view.State))
+	undeclared.MarkUnauthored(results, view.State, view.Environment, undeclared.NotRemovedIn(ctx, c.op.Environments, documents, view, view.State))
 	for _, r := range results {
 		if r.DeleteWith != nil && !slices.ContainsFunc(deletions, func(known remedy.Remedy) bool { return known.UID == r.DeleteWith.UID }) {
 			deletions = append(deletions, *r.DeleteWith)

@@ -6,9 +6,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -24,7 +24,7 @@ type adviser struct {
 	outlook  outlook
 	graph    *selection.Graph
 	leases   map[string]inspect.LockedUnit
-	removals *removal.Set
+	removals *undeclared.Set
 	// proposed has the open candidate branch that changes each Unit.
 	proposed map[string]string
 	// back is the result of returnToSource.
@@ -34,7 +34,7 @@ type adviser struct {
 // newAdviser needs the outlook of all Units, because a hold on one can stop the others.
 func (r *Reader) newAdviser(ctx context.Context, view *environment.View, o outlook, leases map[string]inspect.LockedUnit) *adviser {
 	a := &adviser{reader: r, view: view, outlook: o, graph: selection.OfState(view.State), leases: leases, proposed: map[string]string{},
-		removals: removal.Find(ctx, r.Environments, view, nil)}
+		removals: undeclared.Find(ctx, r.Environments, view, nil)}
 	a.back = r.returnToSource(ctx, view, o.undeployed)
 	if !view.Gated() || r.Environments.Offline {
 		return a
@@ -109,16 +109,16 @@ func (a *adviser) testsOf(row *report.UnitStatus) []string {
 
 // withdrawal returns the operation that stops managing an existing Unit whose document was removed before its first deployment, or nil.
 func (a *adviser) withdrawal(ctx context.Context, unit string) *remedy.Remedy {
-	if !review.Unadopted(a.view.State, unit) {
+	if !planreview.Unadopted(a.view.State, unit) {
 		return nil
 	}
-	files, err := removal.UnitFiles(a.reader.Environments, a.view.Scope)
+	files, err := undeclared.UnitFiles(a.reader.Environments, a.view.Scope)
 	if err != nil {
 		return nil // never suggest a deletion because a directory is unreadable
 	}
-	root, removed := removal.Unauthored(a.view.State, unit, removal.Authored(ctx, a.reader.Environments, a.view, files))
+	root, removed := undeclared.Unauthored(a.view.State, unit, undeclared.Authored(ctx, a.reader.Environments, a.view, files))
 	if u := a.view.State.Unit(unit); u.Metadata.Deletion != nil {
-		root, removed = removal.Target{Kind: "Unit", Name: unit, UID: u.Metadata.UID}, true
+		root, removed = undeclared.Target{Kind: "Unit", Name: unit, UID: u.Metadata.UID}, true
 	}
 	if !removed {
 		return nil

@@ -7,8 +7,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // forWaiting returns the advice for a Unit in the state WAIT.
@@ -24,7 +24,7 @@ func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 	switch {
 	case u == nil && state.OpaqueRoot(row.Unit), deleting && !a.reader.Runner.Drivers.Destroys(u.Kind, u.Spec):
 		return report.Advice{Step: report.StepRecover}
-	case deleting && len(teardown.Dependents(state, u.Name)) > 0:
+	case deleting && len(finalizer.Dependents(state, u.Name)) > 0:
 		return report.Advice{Step: report.StepFreeConsumers}
 	case deleting:
 		return a.convergeAll(report.StepFinishDeletion, row.Unit)

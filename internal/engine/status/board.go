@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -33,7 +33,7 @@ type board struct {
 	view    *environment.View
 	leases  map[string]inspect.LockedUnit
 	adviser *adviser
-	namer   *timeline.Namer
+	namer   *releasenotes.Namer
 	// undeployed holds the pushed changes, and promoted the changes of the next promotion. Both are keyed by Unit. A new Stack has one
 	// entry under its own name for all its Units.
 	undeployed, promoted map[string][]report.UnitChange

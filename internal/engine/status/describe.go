@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/timeline"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
@@ -36,8 +36,8 @@ type Description struct {
 	Producers []string `json:"readsFrom"`
 	Consumers []string `json:"readBy"`
 	// Events are the last changes of its desired document. EventsTruncated reports that older commits may hold further ones.
-	Events          []timeline.Event `json:"changes"`
-	EventsTruncated bool             `json:"changesTruncated"`
+	Events          []releasenotes.Event `json:"changes"`
+	EventsTruncated bool                 `json:"changesTruncated"`
 	// Desired and Receipt are the persisted documents; nil when there is none.
 	Desired *document.Node `json:"desired"`
 	Receipt *document.Node `json:"receipt"`
@@ -50,7 +50,7 @@ type Description struct {
 	// repetition says why that run deployed the same version again, or is "".
 	repetition string
 	// named are the Events, each with the name of its source commit.
-	named []timeline.Event
+	named []releasenotes.Event
 }
 
 // Describe returns the details of one Unit.
@@ -132,7 +132,7 @@ func repetitionOf(receipt *observed.Receipt, hasProducers bool) string {
 }
 
 // withSourceCommits returns a copy of some events in which What also names the source commit, with its subject if that can be read.
-func (r *Reader) withSourceCommits(ctx context.Context, events []timeline.Event) []timeline.Event {
+func (r *Reader) withSourceCommits(ctx context.Context, events []releasenotes.Event) []releasenotes.Event {
 	events = slices.Clone(events)
 	for i, e := range events {
 		if e.Source == "" {
@@ -191,7 +191,7 @@ func (d Description) Text(now time.Time) string {
 	}
 	if len(d.Events) > 0 {
 		b.WriteString("\nLast changes:\n")
-		for text := range strings.Lines(timeline.HistoryTable(d.named, now)) {
+		for text := range strings.Lines(releasenotes.HistoryTable(d.named, now)) {
 			b.WriteString("  " + text)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -53,7 +53,7 @@ func (r *Reader) overview(ctx context.Context, names []string, stages [][]string
 
 // columnOf describes one environment of the overview.
 func (r *Reader) columnOf(ctx context.Context, view *environment.View, views map[string]*environment.View) (report.EnvironmentStatus, error) {
-	files, err := removal.UnitFiles(r.Environments, view.Scope)
+	files, err := undeclared.UnitFiles(r.Environments, view.Scope)
 	if err != nil {
 		return report.EnvironmentStatus{}, err
 	}

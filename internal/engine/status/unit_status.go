@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -39,7 +39,7 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, q Query) (R
 	if err := view.State.CheckGraph(); err != nil {
 		return Result{}, err
 	}
-	files, err := removal.UnitFiles(r.Environments, view.Scope)
+	files, err := undeclared.UnitFiles(r.Environments, view.Scope)
 	if err != nil {
 		return Result{}, err
 	}
@@ -89,7 +89,7 @@ func (r *Reader) explainedResults(ctx context.Context, view *environment.View, n
 	if err != nil {
 		return nil, err
 	}
-	removal.MarkUnauthored(results, view.State, view.Environment, removal.Authored(ctx, r.Environments, view, files))
+	undeclared.MarkUnauthored(results, view.State, view.Environment, undeclared.Authored(ctx, r.Environments, view, files))
 	statuses, err := view.State.Statuses(names)
 	if err != nil {
 		return nil, err

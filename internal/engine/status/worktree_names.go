@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/removal"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -28,6 +28,6 @@ func (r *Reader) WorktreeNames(ctx context.Context, name string, family inspect.
 	if family == observed.StackFamily {
 		return slices.Sorted(maps.Keys(r.stackFiles(empty))), nil
 	}
-	files, err := removal.UnitFiles(r.Environments, scope)
+	files, err := undeclared.UnitFiles(r.Environments, scope)
 	return r.unitNames(empty, files), err
 }

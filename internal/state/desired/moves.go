@@ -12,9 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/difference"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A move renames a desired Unit without destroying its resources, like a moved block in Terraform. The declaration with the new name asks
@@ -110,7 +110,7 @@ func (m move) check(in *Input, earlier []move) (due bool, err error) {
 			"keep the kind, or remove movedFrom")
 	case m.from.Metadata.Deletion != nil:
 		fix := "remove movedFrom"
-		if cancel := teardown.CancelRemedy(in.State, from); cancel != nil {
+		if cancel := finalizer.CancelRemedy(in.State, from); cancel != nil {
 			fix += ", or first remove the mark with " + cancel[0].CommandOrForm()
 		}
 		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, which is marked for deletion", to, from), fix)
@@ -152,12 +152,12 @@ func vacatedStacks(in *Input, moves []move) ([]*observed.Root, error) {
 	stacks, err := in.State.Roots.Stacks()
 	var vacated []*observed.Root
 	for _, root := range stacks {
-		i := slices.IndexFunc(moves, func(m move) bool { return teardown.Owns(root, m.from) })
+		i := slices.IndexFunc(moves, func(m move) bool { return finalizer.Owns(root, m.from) })
 		if i < 0 || in.Projection.stack(root.Name) != nil {
 			continue
 		}
 		var staying []string
-		for _, u := range teardown.Members(in.State, root) {
+		for _, u := range finalizer.Members(in.State, root) {
 			if !slices.ContainsFunc(moves, func(m move) bool { return m.from == u }) {
 				staying = append(staying, u.Name)
 			}
@@ -183,14 +183,14 @@ func applyMoves(in *Input, moves []move) (map[string]File, error) {
 	before := in.State
 	tree := &editedTree{Tree: before.Desired.Tree, files: map[string]File{}}
 	for _, root := range vacated {
-		edits, err := teardown.ReleaseRoot(root)
+		edits, err := finalizer.ReleaseRoot(root)
 		if err != nil {
 			return nil, err
 		}
 		tree.edit(edits)
 	}
 	for _, m := range moves {
-		edits, err := teardown.Release(before, m.from, "")
+		edits, err := finalizer.Release(before, m.from, "")
 		if err != nil {
 			return nil, err
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // This file chooses the Stacks that Project expands, and finds the template and the metadata of each.
@@ -137,7 +137,7 @@ func (p *projector) offerCancellation(err error, kind string, m resource.Metadat
 	if kind != "Stack" {
 		return err
 	}
-	return remedy.Offer(err, teardown.CancelStackRemedy(p.State, m)...)
+	return remedy.Offer(err, finalizer.CancelStackRemedy(p.State, m)...)
 }
 
 // finishFirst returns the remedy for the document of a root that is being deleted.

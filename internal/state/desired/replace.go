@@ -7,8 +7,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // A declared Unit is "blocked" while another resource has its name: a Unit of another kind, a Unit that is marked for deletion, or an
@@ -28,7 +28,7 @@ func (r *resolver) checkBlocked(in *unitInput, current *observed.Unit) error {
 		in.blocked = r.kindChange(in, current)
 	case current.Metadata.Deletion != nil && !r.FinishesDeletions && !r.returnsToStack(in):
 		fix := "wait until its deletion is finalized (run converge), then apply it again"
-		cancel := teardown.CancelRemedy(r.State, in.name)
+		cancel := finalizer.CancelRemedy(r.State, in.name)
 		if cancel != nil {
 			fix += "; or keep it with " + cancel[0].Command()
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/rescue"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/unsavedstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -145,7 +145,7 @@ func (p *place) reclaim() (rescued []report.Problem, err error) {
 	if !platform.Inherits && p.recentlyUsed() {
 		return nil, fmt.Errorf("%w: a tool of a killed run may still use %s", errUnusable, p.dir)
 	}
-	if rescued, err = rescue.Sweep(p.dir, time.Now()); err != nil {
+	if rescued, err = unsavedstate.Sweep(p.dir, time.Now()); err != nil {
 		return rescued, fmt.Errorf("%w; inspect it, store it with terraform state push, and remove %s", err, p.dir)
 	}
 	switch err := p.empty(); {

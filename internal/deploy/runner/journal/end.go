@@ -7,7 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -17,7 +17,7 @@ import (
 )
 
 // AwaitsApproval notes the blocked changes of the task, which Fail then records.
-func (j *Journal) AwaitsApproval(needed *review.ApprovalError) { j.needed = needed }
+func (j *Journal) AwaitsApproval(needed *planreview.ApprovalError) { j.needed = needed }
 
 // Fail records why the task did not succeed and adds the record to its result. cause is nil if the driver was never called.
 func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResult) {

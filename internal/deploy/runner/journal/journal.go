@@ -15,7 +15,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -80,7 +80,7 @@ type Journal struct {
 	// announced are the first changes that the driver planned.
 	announced driver.Changes
 	// needed is the approval that the task's plan needs, or nil.
-	needed *review.ApprovalError
+	needed *planreview.ApprovalError
 
 	// These fields collect the driver's reports for the attempt record. See driver.Change and driver.Unit.Changed.
 	step, planned      string

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
@@ -56,7 +56,7 @@ func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 }
 
 // blockedPlan returns the record of the changes for which a run has asked for an approval.
-func (j *Journal) blockedPlan(needed *review.ApprovalError) *resource.BlockedPlan {
+func (j *Journal) blockedPlan(needed *planreview.ApprovalError) *resource.BlockedPlan {
 	plan := &resource.BlockedPlan{Code: needed.Code, Changes: []resource.BlockedChange{}, UnlistedLosses: needed.UnlistedLosses}
 	for _, c := range needed.Changes {
 		if len(plan.Changes) < maxRecordedChanges {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -26,7 +26,7 @@ func TestBlockedPlanIsBoundedAndRedacted(t *testing.T) {
 		"an incomparable plan":     {created: 1, incomparable: true, unlistedLosses: true},
 		"no changes, but the code": {},
 	} {
-		needed := &review.ApprovalError{Code: "db:0123456789abcdef", UnlistedLosses: c.incomparable}
+		needed := &planreview.ApprovalError{Code: "db:0123456789abcdef", UnlistedLosses: c.incomparable}
 		for i := range c.destroyed + c.created {
 			change := driver.ResourceChange{Action: string(changeset.Create), Address: fmt.Sprintf("user[%q].%d", secret, i)}
 			if i < c.destroyed {

@@ -18,13 +18,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // An applier writes objects to the cluster.
 type applier struct {
 	cluster  *cluster.Cluster
-	spec     *config.Spec
+	spec     *unitspec.Spec
 	manager  string
 	resolver *managed.ConflictResolver
 	waiter   *waiter

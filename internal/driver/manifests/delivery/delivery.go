@@ -27,13 +27,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // A Delivery is one operation on one Unit. It orders the steps, and its parts do the work.
 type Delivery struct {
 	unit    driver.Unit
-	spec    *config.Spec
+	spec    *unitspec.Spec
 	options Options
 	out     *transcript.Transcript
 	payload *payload
@@ -65,7 +65,7 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 	if err != nil {
 		return nil, err
 	}
-	spec := config.Decode(u.Spec)
+	spec := unitspec.Decode(u.Spec)
 	registerSecrets(o.Clusters.Mask, all, spec.Delivery.Namespace, formerNames(u))
 	spec.Delivery.ForceConflicts = spec.Delivery.ForceConflicts || u.Mode.Reapply
 	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript.Transcript{Output: u.Log},
@@ -90,10 +90,10 @@ func (d *Delivery) Reconcile(ctx context.Context) (driver.Result, error) {
 	if err != nil {
 		return driver.Result{Warnings: d.out.Warnings()}, err
 	}
-	applied := &config.Applied{ManifestDigest: d.spec.Materialization.Digest, Inventory: d.spec.Materialization.Metadata.Inventory}
+	applied := &unitspec.Applied{ManifestDigest: d.spec.Materialization.Digest, Inventory: d.spec.Materialization.Metadata.Inventory}
 	done := diff.Plan(set.changes())
 	return driver.Result{Changes: done.Changes, Text: done.Text, Warnings: d.out.Warnings(), Inventory: d.inventory(set),
-		Deferred: deferredWork(set.removals), Result: document.From(config.Result{Applied: applied})}, nil
+		Deferred: deferredWork(set.removals), Result: document.From(unitspec.Result{Applied: applied})}, nil
 }
 
 // Plan previews Reconcile. If the cluster is inaccessible, as is common in pull requests, it compares manifests instead.

@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // findings are the things of other tools that a planned release has met in the cluster. The zero value has none.
@@ -61,7 +61,7 @@ func (d *Delivery) takesRelease(ctx context.Context) bool {
 		return false
 	}
 	previous := d.unit.Previous.Spec(ctx)
-	last, next := config.Decode(previous).Materialize, d.spec.Materialize
+	last, next := unitspec.Decode(previous).Materialize, d.spec.Materialize
 	return previous != nil && (last.ReleaseName != next.ReleaseName || last.Namespace != next.Namespace)
 }
 

@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/delivery"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // A row runs one operation of the Unit "app" against an API server in memory. Its texts name objects without the namespace "shop" and
@@ -147,7 +147,7 @@ func (f *fixture) spec(manifests, settings string) *document.Node {
 		fields = fields.Without("waitForWorkloads")
 	}
 	spec := f.node(fmt.Sprintf("{materialize: %s, materialization: {digest: %q, metadata: {}}}", materialize, document.SHA256Hex([]byte(manifests))))
-	metadata := config.Metadata{Inventory: kubetest.Parse(f.t, manifests).Inventory()}
+	metadata := unitspec.Metadata{Inventory: kubetest.Parse(f.t, manifests).Inventory()}
 	return spec.With("delivery", fields).WithAt("/materialization/metadata", document.From(metadata))
 }
 
@@ -214,7 +214,7 @@ func (f *fixture) deploy(manifests string) {
 	spec := f.spec(manifests, f.settings)
 	f.unit.Previous.Spec = func(context.Context) *document.Node { return spec }
 	f.unit.Previous.Payloads = func(context.Context) []driver.PublishedPayload {
-		return []driver.PublishedPayload{{Digest: config.Decode(spec).Materialization.Digest, Files: payload(manifests)}}
+		return []driver.PublishedPayload{{Digest: unitspec.Decode(spec).Materialization.Digest, Files: payload(manifests)}}
 	}
 }
 

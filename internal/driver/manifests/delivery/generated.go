@@ -7,8 +7,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/generated"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // A chart may generate a field anew in each rendering, such as a random password (see package generated). A pull request's plan and
@@ -16,7 +16,7 @@ import (
 
 // generatedFields returns the generated fields that the header of a chart's payload lists, by the Location of their object. Other
 // payloads have no header, and their first lines are the user's own text.
-func generatedFields(spec *config.Spec, files map[string][]byte, all manifest.Objects) map[string][]generated.Field {
+func generatedFields(spec *unitspec.Spec, files map[string][]byte, all manifest.Objects) map[string][]generated.Field {
 	if !spec.Helm() {
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // A history is what Git records about the Unit's earlier runs in one cluster. Its main part is owned: the objects that the Unit may
@@ -93,7 +93,7 @@ func (h *history) load(ctx context.Context, u driver.Unit, others *peers) error 
 
 // loadLastDelivery records the objects of the last successful run, unless that run went to another cluster.
 func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, others *peers) (err error) {
-	receipt := document.As[config.Result](u.Previous.Result).Applied
+	receipt := document.As[unitspec.Result](u.Previous.Result).Applied
 	inventory := others.ownership.Inventory
 	if receipt == nil {
 		return nil
@@ -115,7 +115,7 @@ func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, others *p
 
 // loadReceipt records the objects that a Receipt lists, for a run that stored no inventory. A Receipt names neither the cluster nor
 // the default namespace, so both are derived from previous, the delivery settings of that run.
-func (h *history) loadReceipt(ctx context.Context, receipt *config.Applied, previous config.Delivery, others *peers) error {
+func (h *history) loadReceipt(ctx context.Context, receipt *unitspec.Applied, previous unitspec.Delivery, others *peers) error {
 	at := others.locateContext(ctx, cmp.Or(previous.KubeContext, others.spec.Delivery.KubeContext))
 	h.elsewhere = !at.here || at.namespace == ""
 	if h.elsewhere {
@@ -130,11 +130,11 @@ func (h *history) loadReceipt(ctx context.Context, receipt *config.Applied, prev
 }
 
 // previousDelivery returns the settings of the last successful run. They are empty if that document is not available.
-func previousDelivery(ctx context.Context, u driver.Unit) config.Delivery {
+func previousDelivery(ctx context.Context, u driver.Unit) unitspec.Delivery {
 	if u.Previous.Spec == nil {
-		return config.Delivery{}
+		return unitspec.Delivery{}
 	}
-	return config.Decode(u.Previous.Spec(ctx)).Delivery
+	return unitspec.Decode(u.Previous.Spec(ctx)).Delivery
 }
 
 // rememberStored is remember for a record whose ID is still encoded.

@@ -6,20 +6,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/generated"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // open returns the Unit's cluster without contacting it.
 func (d *Delivery) open() (*cluster.Cluster, error) {
 	if d.spec.Delivery.Cluster != nil {
-		return d.options.Clusters.Open(d.unit, config.ClusterPointer)
+		return d.options.Clusters.Open(d.unit, unitspec.ClusterPointer)
 	}
 	return d.options.Clusters.Connect(d.spec.Delivery.KubeContext, "/delivery/kubeContext")
 }
 
 // clusterMayChange reports whether another Unit of a plan may create or replace the cluster.
-func (d *Delivery) clusterMayChange() bool { return cluster.MayChange(d.unit, config.ClusterPointer) }
+func (d *Delivery) clusterMayChange() bool { return cluster.MayChange(d.unit, unitspec.ClusterPointer) }
 
 // forNewCluster adapts the resources of a review so that a plan made before the cluster exists matches the first delivery to it.
 // That concerns Units with delivery.cluster, whose address may be an output of another Unit.

@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/generated"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // A payload holds the Unit's parsed manifests, divided into regular objects and Helm hooks. Delivery.place assigns their default
 // namespace once the cluster is connected.
 type payload struct {
-	spec           *config.Spec
+	spec           *unitspec.Spec
 	objects, hooks manifest.Objects
 	// declared are the objects that the Unit still needs. It is empty in a teardown.
 	declared map[manifest.Key]manifest.ID
@@ -57,13 +57,13 @@ func (p *payload) isAwaitedTest(o manifest.Object) bool {
 }
 
 // awaits reports whether delivery.wait names a Job or Pod.
-func awaits(spec *config.Spec, id manifest.ID) bool {
-	return slices.ContainsFunc(spec.Delivery.Wait, func(w config.Wait) bool { return condition(w).names(id) })
+func awaits(spec *unitspec.Spec, id manifest.ID) bool {
+	return slices.ContainsFunc(spec.Delivery.Wait, func(w unitspec.Wait) bool { return condition(w).names(id) })
 }
 
 // split separates hooks from regular objects. Only charts have hooks; kubectl and kustomize ignore the annotation too. Test hooks
 // are dropped, unless delivery.wait names one, which makes it a regular object.
-func split(spec *config.Spec, all manifest.Objects) (regular, hooks manifest.Objects) {
+func split(spec *unitspec.Spec, all manifest.Objects) (regular, hooks manifest.Objects) {
 	if !spec.Helm() {
 		return all, nil
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // peers answers questions about the environment's other Units, chiefly whether one of them needs an object that this Unit would
@@ -30,7 +30,7 @@ import (
 type peers struct {
 	// unit, spec and manager describe the Unit that asks. cluster is nil in an offline plan.
 	unit      driver.Unit
-	spec      *config.Spec
+	spec      *unitspec.Spec
 	manager   string
 	options   Options
 	cluster   *cluster.Cluster
@@ -47,7 +47,7 @@ type peers struct {
 // A peer is another Unit of the environment, with its decoded spec and the IDs of the objects that it declares.
 type peer struct {
 	driver.Peer
-	spec    config.Spec
+	spec    unitspec.Spec
 	manager string
 	// purging is set if the Unit is marked for deletion and will delete its objects.
 	purging bool
@@ -65,7 +65,7 @@ func (ps *peers) load(ctx context.Context) (err error) {
 		}
 	}
 	for _, unit := range ps.ownership.Peers {
-		p := &peer{Peer: unit, spec: config.Decode(unit.Spec), manager: managed.UnitManager(ps.unit.Environment, unit.Name)}
+		p := &peer{Peer: unit, spec: unitspec.Decode(unit.Spec), manager: managed.UnitManager(ps.unit.Environment, unit.Name)}
 		p.purging = p.Deleting && !p.spec.External() && p.spec.Delivery.DeletionPolicy.Or(ps.options.DeleteByDefault) == resource.DeleteResources
 		p.ids = p.spec.Materialization.Metadata.Inventory
 		if err := manifest.CheckInventory(p.ids); err != nil {

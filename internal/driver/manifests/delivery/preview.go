@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
@@ -23,7 +23,7 @@ import (
 // the object would change and whether the apply would meet conflicts or be rejected.
 type previewer struct {
 	cluster *cluster.Cluster
-	spec    *config.Spec
+	spec    *unitspec.Spec
 	manager string
 	// adoptsAgain is set if the objects that the Unit has delivered before are adopted from Argo CD and Flux too.
 	adoptsAgain bool
@@ -215,7 +215,7 @@ func (v *previewer) mayReplace(ctx context.Context, w *write) bool {
 }
 
 // applyError explains a failed apply or dry run.
-func applyError(spec *config.Spec, id manifest.ID, err error) *driver.Error {
+func applyError(spec *unitspec.Spec, id manifest.ID, err error) *driver.Error {
 	if conflicts := cluster.Conflicts(err); len(conflicts) > 0 {
 		e := conflictError(spec, id, conflicts)
 		e.Err = err
@@ -238,7 +238,7 @@ func applyError(spec *config.Spec, id manifest.ID, err error) *driver.Error {
 	return e
 }
 
-func conflictError(spec *config.Spec, id manifest.ID, conflicts []cluster.Conflict) *driver.Error {
+func conflictError(spec *unitspec.Spec, id manifest.ID, conflicts []cluster.Conflict) *driver.Error {
 	const general = "commit the live values, remove the fields from the manifest, or take them back with delivery.forceConflicts"
 	return &driver.Error{Op: "apply " + id.String(), Detail: "conflict with another field manager: " + cluster.DescribeConflicts(conflicts),
 		Remedies: remedy.ForUnit(remedy.Reapply), Fix: managed.ConflictAdvice(id, conflicts, spec.Delivery.KubeContext, general)}

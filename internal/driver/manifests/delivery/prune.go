@@ -17,7 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // A pruner handles the objects that the Unit owns and no longer declares. It decides for each whether to delete it (prune_decision.go),
@@ -26,7 +26,7 @@ import (
 // A deletion that is not safe yet is deferred: the object stays in the Unit's inventory, and a later run judges it again.
 type pruner struct {
 	cluster *cluster.Cluster
-	spec    *config.Spec
+	spec    *unitspec.Spec
 	manager string
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool

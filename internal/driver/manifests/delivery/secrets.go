@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // registerSecrets redacts the values of a payload's Secrets from now on, except those that equal the name or namespace of one of its
@@ -20,7 +20,7 @@ func registerSecrets(mask *driver.Masker, objects manifest.Objects, namespace st
 func formerNames(u driver.Unit) []string {
 	published, _ := manifest.Read(u.Published) // a plan that compares them reports the error
 	names := published.Names()
-	if deployed := document.As[config.Result](u.Previous.Result).Applied; deployed != nil {
+	if deployed := document.As[unitspec.Result](u.Previous.Result).Applied; deployed != nil {
 		for _, id := range deployed.Inventory {
 			names = append(names, id.Name, id.Namespace)
 		}

@@ -12,11 +12,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // A condition is one entry of delivery.wait.
-type condition config.Wait
+type condition unitspec.Wait
 
 func (c condition) String() string {
 	return c.Resource + " in " + c.Namespace + " to be " + c.Condition

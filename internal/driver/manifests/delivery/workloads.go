@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
 // awaitWorkloads implements delivery.waitForWorkloads. All workloads share one time limit, and the first failure ends the wait. A workload
@@ -53,7 +53,7 @@ func (a *applier) workloadGoals(objects manifest.Objects) (goals []goal) {
 // of the wait for Jobs and Pods, which may run for hours. Only an entry for a Deployment, StatefulSet or DaemonSet ends the whole wait.
 func (a *applier) awaitedWorkloads(objects manifest.Objects) manifest.Objects {
 	workloads := slices.DeleteFunc(slices.Clone(objects), func(o manifest.Object) bool { return !o.IsWorkload() })
-	isForRollout := func(entry config.Wait) bool {
+	isForRollout := func(entry unitspec.Wait) bool {
 		id, err := condition(entry).lookup(a.cluster, "") // awaitConditions has reported an error
 		return err == nil && rollsOut(id)
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/install"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
-	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -81,7 +81,7 @@ func FindPin(tree fs.FS, dir string) Pin {
 // A Finder finds or installs Terragrunt. It is safe for concurrent use.
 type Finder struct {
 	// Installer downloads releases; nil means that nothing is downloaded.
-	Installer *release.Installer
+	Installer *install.Installer
 
 	mu        sync.Mutex
 	inspected map[string]Program // by path and pinned version
@@ -103,7 +103,7 @@ func (f *Finder) Find(ctx context.Context, env []string, dir string, pin Pin) (P
 	if f.Installer == nil {
 		return Program{}, &driver.Error{Op: "terragrunt", Detail: problem + ", and downloads are disabled", Fix: "install it"}
 	}
-	path, err := f.Installer.Install(ctx, release.Program{Name: "terragrunt", Repository: "gruntwork-io/terragrunt", Tag: "v" + pin.Version,
+	path, err := f.Installer.Install(ctx, install.Program{Name: "terragrunt", Repository: "gruntwork-io/terragrunt", Tag: "v" + pin.Version,
 		Asset: "terragrunt_" + runtime.GOOS + "_" + runtime.GOARCH + platform.ProgramSuffix, Checksums: "SHA256SUMS"})
 	if err != nil {
 		return Program{}, &driver.Error{Op: "terragrunt", Detail: fmt.Sprintf("%s, and the download failed: %v", problem, err),

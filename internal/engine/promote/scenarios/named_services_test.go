@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
-	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -229,7 +229,7 @@ func selections(t *testing.T, w *enginetest.World, s *engine.ServiceSelector, na
 	restore, history := rollback.Request{Target: prod}, rollback.Request{Target: prod}
 	freeze := hold.Request{Target: prod}
 	verify := reconcile.VerifyRequest{Target: prod}
-	unlock := recovery.RecoverLeasesRequest{Target: prod}
+	unlock := unblock.RecoverLeasesRequest{Target: prod}
 	for _, err := range []error{
 		s.ForConverge(ctx, &deploy, names), s.ForPlan(ctx, &preview, names), s.ForStatus(ctx, &status, names), s.ForPromotion(ctx, &release, names),
 		s.ForRollback(ctx, &restore, names), s.ForHistory(ctx, &history, names), s.ForHold(ctx, &freeze, names), s.ForVerify(ctx, &verify, names),
