@@ -23,14 +23,14 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: gettofu [-mirror URL] [-key FILE] VERSION OUTPUT")
 		os.Exit(2)
 	}
-	if err := download(*mirror, *keyFile, flag.Arg(0), flag.Arg(1)); err != nil {
+	if err := run(*mirror, *keyFile, flag.Arg(0), flag.Arg(1)); err != nil {
 		fmt.Fprintln(os.Stderr, "cannot download OpenTofu:", err)
 		os.Exit(1)
 	}
 }
 
-// download writes the program to output, which appears only after the verification.
-func download(mirror, keyFile, version, output string) error {
+// run writes the program to output, which appears only after the verification.
+func run(mirror, keyFile, version, output string) error {
 	releases := download.Releases{Dir: filepath.Dir(output)}
 	if mirror != "" {
 		releases.OpenTofu.APIURL = mirror + "/api.json"
