@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/imagecheck"
@@ -57,7 +58,7 @@ func imagesOf(spec *document.Node, out rendered) []imagecheck.Image {
 	for i, entry := range settings.Materialize.Images {
 		images = append(images, imagecheck.Image{
 			Entry: entry.Name, Pointer: fmt.Sprintf("/materialize/images/%d/name", i),
-			Matches:   func(image string) bool { return replacement(entry, parseImage(image)).String() == image },
+			Matches:   func(image string) bool { return replacement(entry, imageref.Parse(image)).String() == image },
 			Missing:   slices.Contains(out.unusedImages, entry.Name),
 			Problem:   fmt.Sprintf("no container has the image %q, so materialize.images does not replace it", entry.Name),
 			Fix:       fix,

@@ -3,10 +3,10 @@ package manifests
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
@@ -50,12 +50,9 @@ func (r *rendered) setImages(images []unitspec.Image) error {
 // setImage applies the first of the images that has the name of the container's image. It returns that name, or "" if there is none.
 func setImage(container map[string]any, images []unitspec.Image) string {
 	text, _ := container["image"].(string)
-	old := parseImage(text)
+	old := imageref.Parse(text)
 	for _, image := range images {
-		if tag, ok := strings.CutPrefix(text, image.Name+":$"); ok && !strings.ContainsAny(tag, "/@") { // it may have a colon: ${TAG:-latest}
-			old = imageReference{name: image.Name, tag: "$" + tag}
-		}
-		if text == "" || image.Name != old.name {
+		if text == "" || image.Name != old.Name {
 			continue
 		}
 		container["image"] = replacement(image, old).String()
@@ -65,37 +62,18 @@ func setImage(container map[string]any, images []unitspec.Image) string {
 }
 
 // replacement returns the image that an entry makes of one with its name.
-func replacement(entry unitspec.Image, old imageReference) imageReference {
-	given := parseImage(entry.NewName)
-	next := imageReference{name: cmp.Or(given.name, entry.Name), tag: cmp.Or(entry.NewTag, given.tag), digest: cmp.Or(entry.Digest, given.digest)}
-	if next.tag == "" && next.digest == "" {
-		next.tag = old.tag
-		next.digest = old.digest
+func replacement(entry unitspec.Image, old imageref.Reference) imageref.Reference {
+	given := imageref.Parse(entry.NewName)
+	next := imageref.Reference{
+		Name:   cmp.Or(given.Name, entry.Name),
+		Tag:    cmp.Or(entry.NewTag, given.Tag),
+		Digest: cmp.Or(entry.Digest, given.Digest),
+	}
+	if next.Tag == "" && next.Digest == "" {
+		next.Tag = old.Tag
+		next.Digest = old.Digest
 	}
 	return next
-}
-
-// An imageReference is NAME[:TAG][@DIGEST]. The name need not be valid, because manifests often have a placeholder there.
-type imageReference struct{ name, tag, digest string }
-
-func parseImage(text string) (r imageReference) {
-	r.name, r.digest, _ = strings.Cut(text, "@")
-	if colon := strings.LastIndex(r.name, ":"); colon > strings.LastIndex(r.name, "/") {
-		r.tag = r.name[colon+1:]
-		r.name = r.name[:colon]
-	}
-	return r
-}
-
-func (r imageReference) String() string {
-	text := r.name
-	if r.tag != "" {
-		text += ":" + r.tag
-	}
-	if r.digest != "" {
-		text += "@" + r.digest
-	}
-	return text
 }
 
 func encodeObjects(objects manifest.Objects) (data []byte, err error) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/dockerfile"
 )
@@ -28,11 +29,11 @@ func (s *spec) publishedImages() (images []driver.PublishedImage) {
 // baseImages describes the unpinned bases of the Dockerfile in file.
 func baseImages(file string, bases []dockerfile.Base) (images []driver.BaseImage) {
 	for _, base := range bases {
-		repository, tag := base.Text, "latest"
-		if at := strings.LastIndex(base.Text, ":"); at > strings.LastIndex(base.Text, "/") {
-			repository, tag = base.Text[:at], base.Text[at+1:]
+		image := imageref.Parse(base.Text)
+		if image.Name == base.Text {
+			image.Tag = "latest"
 		}
-		images = append(images, driver.BaseImage{Repository: shortRepository(repository), Tag: tag,
+		images = append(images, driver.BaseImage{Repository: shortRepository(image.Name), Tag: image.Tag,
 			Shown: file + ": " + base.String(), Pointer: "/build/dockerfile",
 			Follow: func(producer, reference string) string { return followBaseFix(base, producer, reference) }})
 	}

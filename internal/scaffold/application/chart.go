@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -173,7 +174,7 @@ func textImage(keys []string, value string, siblings map[string]any) imageValue 
 func mappingImage(keys []string, value map[string]any) imageValue {
 	key := keys[len(keys)-1]
 	repository, _ := value["repository"].(string)
-	if hasTag := repositoryOf(repository) != repository; hasTag && !has(value, "registry") { // so the chart cannot append another
+	if hasTag := imageref.Parse(repository).Name != repository; hasTag && !has(value, "registry") { // so the chart cannot append another
 		return imageValue{keys, repository, "", map[string]string{key + ".repository": "uri"}}
 	}
 	parts := map[string]string{key + ".repository": "repository"}

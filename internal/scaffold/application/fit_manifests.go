@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -98,7 +99,7 @@ func (f *Fitted) remarkOn(found contents) {
 	}
 	isReplaced := setOf(distinct(f.Manifests.Images, func(image scaffold.ManifestImage) string { return image.Name }))
 	for _, c := range found.containers {
-		if f.Manifests.Paths != nil && !isReplaced[repositoryOf(c.reference)] { // a kustomization may replace it itself
+		if f.Manifests.Paths != nil && !isReplaced[imageref.Parse(c.reference).Name] { // a kustomization may replace it itself
 			texts = append(texts, c.reference)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 )
 
 var (
@@ -86,8 +88,8 @@ func (r *Repository) newKustomization(file string, fields kustomizationFields) *
 		k.add(patch)
 	}
 	for _, image := range slices.Concat(fields.Images, fields.ImageTags) {
-		if name := repositoryOf(image.Name); k.images[name] != "" {
-			k.images[name] = repositoryOf(cmp.Or(image.NewName, name))
+		if name := imageref.Parse(image.Name).Name; k.images[name] != "" {
+			k.images[name] = imageref.Parse(cmp.Or(image.NewName, name)).Name
 		}
 	}
 	for i, o := range k.objects {

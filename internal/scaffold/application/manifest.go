@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 )
 
 var (
@@ -215,21 +217,9 @@ func (c *contents) addContainers(fields map[string]any) {
 			itemFields, _ := item.(map[string]any)
 			name, _ := itemFields["name"].(string)
 			if reference, _ := itemFields["image"].(string); reference != "" {
-				c.addImage(repositoryOf(reference))
+				c.addImage(imageref.Parse(reference).Name)
 				c.containers = append(c.containers, container{name, reference})
 			}
 		}
 	}
-}
-
-// repositoryOf returns an image reference without its tag and digest.
-func repositoryOf(reference string) string {
-	name, _, _ := strings.Cut(reference, "@")
-	if colon := strings.LastIndex(name, ":$"); colon > strings.LastIndex(name, "/") { // the variable may have a colon too: ${TAG:-latest}
-		return name[:colon]
-	}
-	if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {
-		return name[:colon]
-	}
-	return name
 }

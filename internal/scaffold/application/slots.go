@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 )
 
 // A slot is a place in which a source takes an image: a value of a chart, or the name of an image in manifests.
@@ -67,7 +69,7 @@ func (s *slot) argument() string {
 // slots returns the image values of the chart. alone reports that the environment has no other chart.
 func (c chart) slots(s source, builds builds, alone bool) (slots []*slot) {
 	for _, value := range c.images {
-		repository := repositoryOf(value.repository)
+		repository := imageref.Parse(value.repository).Name
 		if value.path() == mainImage && repository == "nginx" { // the default of helm create
 			repository = ""
 		}
@@ -108,7 +110,7 @@ func (c chart) match(value imageValue, repository string, builds builds, alone b
 
 // slots returns the images of the manifests. alone reports that the environment has no other source of their form.
 func (c *contents) slots(s source, builds builds, alone bool) (slots []*slot) {
-	containers := groupBy(c.containers, func(one container) string { return repositoryOf(one.reference) })
+	containers := groupBy(c.containers, func(one container) string { return imageref.Parse(one.reference).Name })
 	isOnly := alone && len(c.ownImages()) == 1
 	for _, name := range c.imageNames() {
 		if holdsSeveral(containers[name], builds) {
@@ -141,7 +143,7 @@ func holdsSeveral(containers []container, builds builds) bool {
 	if len(references) < 2 {
 		return false
 	}
-	name := repositoryOf(references[0])
+	name := imageref.Parse(references[0]).Name
 	if isPlaceholder(name) {
 		return len(filter(references, func(reference string) bool { return reference != name+":latest" })) > 1
 	}

@@ -6,13 +6,13 @@ package imagecheck
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -70,13 +70,10 @@ func (r Release) unset() map[manifest.Container]string {
 	return images
 }
 
-// version matches the tag and the digest of an image.
-var version = regexp.MustCompile(`[:@][^/]*$`)
-
 func repositories(images map[manifest.Container]string) sets.Set[string] {
 	names := sets.New[string]()
 	for _, image := range images {
-		names.Insert(version.ReplaceAllString(image, ""))
+		names.Insert(imageref.Parse(image).Name)
 	}
 	return names
 }

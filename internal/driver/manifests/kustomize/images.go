@@ -6,9 +6,10 @@ import (
 	"encoding/json"
 	"regexp"
 	"slices"
-	"strings"
 
 	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
 )
 
 // anyVersion matches an optional tag and digest, also if they are placeholders.
@@ -93,11 +94,9 @@ func hasImage(manifests []byte, image types.Image) bool {
 // splitReference moves a tag and a digest from newName to their own fields. newName can thus be a complete image reference, as an
 // Artifact provides it.
 func splitReference(image types.Image) types.Image {
-	name, digest, _ := strings.Cut(image.NewName, "@")
-	if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {
-		name, image.NewTag = name[:colon], cmp.Or(image.NewTag, name[colon+1:])
-	}
-	image.NewName = name
-	image.Digest = cmp.Or(image.Digest, digest)
+	given := imageref.Parse(image.NewName)
+	image.NewName = given.Name
+	image.NewTag = cmp.Or(image.NewTag, given.Tag)
+	image.Digest = cmp.Or(image.Digest, given.Digest)
 	return image
 }
