@@ -31,7 +31,7 @@ var layers = []string{
 	"schemas",
 	"base",
 	"dispatch", "remedy",
-	"api/document", "api/shape", "api/resource", "api/expression", "api/changeset", "api/moved",
+	"api/document", "api/shape", "api/resource", "api/records", "api/expression", "api/changeset", "api/moved",
 	"git",
 	"forge",
 	"project",

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
 // A Checkout is the directory in which a driver finds a Unit's source: the files of the repository at source.revision. It belongs to
@@ -24,7 +24,7 @@ type Checkout struct {
 	AttachGit func(ctx context.Context, link GitLink) (detach func(), err error)
 	// Version is the version of the rules by which Dir was made. A driver must not add newer behavior to a checkout of an older version,
 	// because a drift check would report the difference.
-	Version resource.CheckoutVersion
+	Version records.CheckoutVersion
 	// Differences lists how Dir differs from a checkout that Git would make, such as missing submodules.
 	Differences func() []string
 	// ExternalInputs returns a hash of the files that the Unit uses outside source.inputs, or "" if there are none.

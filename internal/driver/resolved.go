@@ -5,20 +5,20 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
 // Pins are the versions of earlier runs, which a driver installs in place of the newest ones. The zero value pins nothing.
 type Pins struct {
-	resource.Versions
+	records.Versions
 	// Fallback has the modules for the calls that Versions lacks.
-	Fallback map[string]resource.ModuleVersion
+	Fallback map[string]records.ModuleVersion
 }
 
 // Module returns the pin of a module, given the path of its call and its resource.ModuleVersion.Call. A call whose source or constraint
 // has changed has none. A call that the pinned run lacked gets the pin of another one with the same source and constraint.
-func (p Pins) Module(path, call string) (resource.ModuleVersion, bool) {
-	for _, modules := range []map[string]resource.ModuleVersion{p.Modules, p.Fallback} {
+func (p Pins) Module(path, call string) (records.ModuleVersion, bool) {
+	for _, modules := range []map[string]records.ModuleVersion{p.Modules, p.Fallback} {
 		if pin, found := modules[path]; found && (pin.Call == call || pin.Call == "") {
 			return pin, true
 		}
@@ -28,7 +28,7 @@ func (p Pins) Module(path, call string) (resource.ModuleVersion, bool) {
 			return pin, true
 		}
 	}
-	return resource.ModuleVersion{}, false
+	return records.ModuleVersion{}, false
 }
 
 // RootModule is the path of a root module that is itself downloaded. No call can have it.
@@ -36,7 +36,7 @@ const RootModule = "(root)"
 
 // Resolved describes the dependencies with which a tool runs.
 type Resolved struct {
-	resource.Versions
+	records.Versions
 	// Older are the modules that have their pinned version although there is a newer one. Missed are those whose pinned version could not
 	// be installed, so that they have the newest.
 	Older, Missed []ModuleDifference
@@ -45,7 +45,7 @@ type Resolved struct {
 // A ModuleDifference describes a module whose pinned version is not the newest that its call allows.
 type ModuleDifference struct {
 	Path           string
-	Pinned, Newest resource.ModuleVersion
+	Pinned, Newest records.ModuleVersion
 	// Cause says why the pin was missed, or is "".
 	Cause string
 }

@@ -3,14 +3,14 @@ package driver
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
 func TestPinOfACall(t *testing.T) {
 	t.Parallel()
 	pins := Pins{
-		Versions: resource.Versions{Modules: map[string]resource.ModuleVersion{"a": {Call: "server", Version: "1"}, "b": {Call: "server", Version: "2"}}},
-		Fallback: map[string]resource.ModuleVersion{"own": {Call: "queue", Version: "3"}},
+		Versions: records.Versions{Modules: map[string]records.ModuleVersion{"a": {Call: "server", Version: "1"}, "b": {Call: "server", Version: "2"}}},
+		Fallback: map[string]records.ModuleVersion{"own": {Call: "queue", Version: "3"}},
 	}
 	for _, tt := range []struct{ name, path, call, want string }{
 		{"the same call", "b", "server", "2"},

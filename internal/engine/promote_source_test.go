@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -35,7 +36,7 @@ func TestSourceMustBeClean(t *testing.T) {
 	t.Parallel()
 	lone := terraform("lone", "d1-l", "one", "")
 	blocks := func(names ...string) string {
-		all := resource.TransitionBlocks{}
+		all := records.TransitionBlocks{}
 		for _, name := range names {
 			all[name] = "receipt does not exist: lone"
 		}

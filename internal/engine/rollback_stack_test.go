@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -132,7 +133,7 @@ func TestRollbackBesideADeletion(t *testing.T) {
 		t.Errorf("after a full rollback lone and net have %v, want two (frozen) and one", got)
 	}
 
-	tombstone := &resource.Tombstone{GVK: resource.GVK{APIVersion: resource.UnitAPI, Kind: "Terraform"}, Name: "lone", QualifiedName: "lone", UID: "d1-l", DeletionGeneration: 1}
+	tombstone := &records.Tombstone{GVK: resource.GVK{APIVersion: resource.UnitAPI, Kind: "Terraform"}, Name: "lone", QualifiedName: "lone", UID: "d1-l", DeletionGeneration: 1}
 	data, err := tombstone.Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -161,7 +162,7 @@ func TestRollbackUnblocksOnlyRestoredUnits(t *testing.T) {
 	good := f.publish(units("one"))
 	f.observe()
 	blocked := units("two")
-	data, err := resource.TransitionBlocks{"lone": "receipt does not exist: net", "new": "receipt does not exist: net"}.Encode()
+	data, err := records.TransitionBlocks{"lone": "receipt does not exist: net", "new": "receipt does not exist: net"}.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,7 +175,7 @@ func TestRollbackUnblocksOnlyRestoredUnits(t *testing.T) {
 		t.Errorf("lone and net have %v, want one for both", got)
 	}
 	_, p := f.open(t, "")
-	if diff := cmp.Diff(resource.TransitionBlocks{"new": "receipt does not exist: net"}, p.State.Blocks); diff != "" {
+	if diff := cmp.Diff(records.TransitionBlocks{"new": "receipt does not exist: net"}, p.State.Blocks); diff != "" {
 		t.Errorf("blocks (-want +got):\n%s", diff)
 	}
 }
@@ -192,7 +193,7 @@ func TestRollbackWaitsForEffects(t *testing.T) {
 	good := f.publish(units("one"))
 	f.observe()
 	head := f.publish(units("two"))
-	held := &resource.EffectLease{Name: "lone", QualifiedName: "lone", UID: "d1-l", Token: "lease-" + strings.Repeat("0", 64), Owner: "someone", DesiredRevision: head}
+	held := &records.EffectLease{Name: "lone", QualifiedName: "lone", UID: "d1-l", Token: "lease-" + strings.Repeat("0", 64), Owner: "someone", DesiredRevision: head}
 	data, err := held.Encode()
 	if err != nil {
 		t.Fatal(err)

@@ -5,29 +5,29 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
 // ReviewStep is the step of an attempt whose plan was blocked.
 const ReviewStep = "plan review"
 
-// A Failure describes the last unsuccessful driver run of a Unit. Its fields are those of resource.Attempt.
+// A Failure describes the last unsuccessful driver run of a Unit. Its fields are those of records.Attempt.
 type Failure struct {
-	Operation      resource.AttemptOperation `json:"operation"`
-	Outcome        resource.AttemptOutcome   `json:"outcome"`
-	Time           time.Time                 `json:"time"`
-	RunURL         string                    `json:"runUrl"`
-	Step           string                    `json:"step"`
-	Planned        string                    `json:"planned"`
-	Dirty          bool                      `json:"dirty"`
-	Changed        []string                  `json:"changed"`
-	ChangedOmitted int64                     `json:"changedOmitted"`
+	Operation      records.AttemptOperation `json:"operation"`
+	Outcome        records.AttemptOutcome   `json:"outcome"`
+	Time           time.Time                `json:"time"`
+	RunURL         string                   `json:"runUrl"`
+	Step           string                   `json:"step"`
+	Planned        string                   `json:"planned"`
+	Dirty          bool                     `json:"dirty"`
+	Changed        []string                 `json:"changed"`
+	ChangedOmitted int64                    `json:"changedOmitted"`
 	// Undone is that of the attempt's last change.
 	Undone bool `json:"undone,omitzero"`
 }
 
 // FailureOf returns the Failure for an attempt record, or nil without one.
-func FailureOf(a *resource.Attempt) *Failure {
+func FailureOf(a *records.Attempt) *Failure {
 	if a == nil {
 		return nil
 	}
@@ -53,19 +53,19 @@ func (f *Failure) Headline() string {
 func (f *Failure) Ending() (verb, remark string) {
 	verb = string(f.Outcome)
 	switch f.Outcome {
-	case resource.AttemptStarted:
+	case records.AttemptStarted:
 		remark = "; it is still running or was killed"
-	case resource.AttemptFailed:
+	case records.AttemptFailed:
 		if f.Step == ReviewStep {
 			verb = "was blocked"
 		}
-	case resource.AttemptCancelled:
+	case records.AttemptCancelled:
 		verb = "was cancelled"
-	case resource.AttemptTimedOut:
+	case records.AttemptTimedOut:
 		verb = "timed out"
-	case resource.AttemptPartial:
+	case records.AttemptPartial:
 		verb = "skipped part of the Unit"
-	case resource.AttemptOverlapped:
+	case records.AttemptOverlapped:
 		verb = "overlapped with another run"
 	}
 	return verb, remark

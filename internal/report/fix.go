@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
@@ -19,7 +19,7 @@ type Fix struct {
 // FailedToPlan reports whether the last run has failed before its first change, and not in its review. Dirty may come from an earlier
 // run, such as the faulty release, but Planned is always that of the last. f may be nil.
 func (f *Failure) FailedToPlan() bool {
-	return f != nil && f.Outcome == resource.AttemptFailed && f.Step != ReviewStep && (!f.Dirty || f.Planned == "")
+	return f != nil && f.Outcome == records.AttemptFailed && f.Step != ReviewStep && (!f.Dirty || f.Planned == "")
 }
 
 // MayNeedFix reports whether the result would call for a Fix, if it is that of a rollback.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -140,8 +140,8 @@ func TestAnotherRunStartsACarriedUnit(t *testing.T) {
 	}{
 		"it finishes":                {leases: true, file: "units/b.yaml"},
 		"it finishes without leases": {file: "units/b.yaml"},
-		"it dies":                    {leases: true, killAt: "during-apply", file: resource.AttemptPath("b")},
-		"it dies without leases":     {killAt: "during-apply", file: resource.AttemptPath("b")},
+		"it dies":                    {leases: true, killAt: "during-apply", file: records.AttemptPath("b")},
+		"it dies without leases":     {killAt: "during-apply", file: records.AttemptPath("b")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

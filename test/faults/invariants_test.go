@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -165,8 +166,8 @@ func (i *inspector) readable(ref, file, text string) error {
 	switch {
 	case ref == leaseRef && file == ".gitopsctr/effect-leases/.store":
 	case ref == leaseRef:
-		var l *resource.EffectLease
-		if l, err = resource.DecodeEffectLease(file, data); err == nil {
+		var l *records.EffectLease
+		if l, err = records.DecodeEffectLease(file, data); err == nil {
 			at = l.Path()
 		}
 	case ref == observedRef && strings.HasPrefix(file, "units/"):
@@ -177,16 +178,16 @@ func (i *inspector) readable(ref, file, text string) error {
 	case ref == observedRef && strings.HasPrefix(file, "artifacts/"):
 		_, err = resource.DecodeArtifact(file, data)
 	case ref == observedRef && strings.HasPrefix(file, resource.AttemptsPath+"/"):
-		_, err = resource.DecodeAttempt(file, data)
+		_, err = records.DecodeAttempt(file, data)
 	case ref == observedRef && strings.HasPrefix(file, resource.DeploymentsPath+"/"):
-		_, err = resource.DecodeDeployment(file, data)
+		_, err = records.DecodeDeployment(file, data)
 	case ref == observedRef:
-		var e *resource.TeardownEvidence
-		if e, err = resource.DecodeTeardownEvidence(file, data); err == nil {
+		var e *records.TeardownEvidence
+		if e, err = records.DecodeTeardownEvidence(file, data); err == nil {
 			at = e.Path()
 		}
 	case file == ".gitopsctr/transition-blocks.json":
-		_, err = resource.DecodeTransitionBlocks(file, data)
+		_, err = records.DecodeTransitionBlocks(file, data)
 	case references.IsPath(file):
 		var record struct {
 			Kind       string
@@ -201,8 +202,8 @@ func (i *inspector) readable(ref, file, text string) error {
 			at = "units/" + u.Metadata.Name + path.Ext(file)
 		}
 	default:
-		var s *resource.Tombstone
-		if s, err = resource.DecodeTombstone(file, data); err == nil {
+		var s *records.Tombstone
+		if s, err = records.DecodeTombstone(file, data); err == nil {
 			at = s.Path()
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -38,7 +38,7 @@ func (w *world) expect(unit string, condition observed.Condition, first, second 
 	}
 }
 
-func (w *world) attempt(unit string) *resource.Attempt {
+func (w *world) attempt(unit string) *records.Attempt {
 	attempt, err := w.state("dev").Attempt(unit)
 	w.check(err)
 	return attempt
@@ -46,8 +46,8 @@ func (w *world) attempt(unit string) *resource.Attempt {
 
 func TestUnsuccessfulRunInvalidatesReceipt(t *testing.T) {
 	t.Parallel()
-	for event, outcome := range map[event]resource.AttemptOutcome{
-		fail: resource.AttemptFailed, timeOut: resource.AttemptTimedOut, cancel: resource.AttemptCancelled, kill: resource.AttemptStarted,
+	for event, outcome := range map[event]records.AttemptOutcome{
+		fail: records.AttemptFailed, timeOut: records.AttemptTimedOut, cancel: records.AttemptCancelled, kill: records.AttemptStarted,
 	} {
 		for _, leases := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, leases=%t", event, leases), func(t *testing.T) {

@@ -85,7 +85,7 @@ func artifactFromNode(file string, n *document.Node) (*Artifact, error) {
 	if err := shape.Check(file, "", declared, n); err != nil {
 		return nil, err
 	}
-	if err := checkLocalName(file, n, "name", "producer"); err != nil {
+	if err := CheckLocalName(file, n, "name", "producer"); err != nil {
 		return nil, err
 	}
 	n = shape.Complete(declared, n)
@@ -195,7 +195,7 @@ func descriptorsNode(all []ArtifactDescriptor) *document.Node {
 }
 
 var descriptorShape = shape.Object("Where an artifact is.",
-	shape.Required("apiVersion", shape.Text(nonEmpty), "API version of the artifact."),
+	shape.Required("apiVersion", shape.Text(NonEmptyRule), "API version of the artifact."),
 	shape.Required("kind", shape.Text(kindName), "Kind of the artifact."),
 	shape.Required("path", shape.Text(portablePath), "Path in the observed tree."),
 	shape.Required("digest", shape.Text(sha256Digest), "Digest of the file's bytes."),
@@ -213,10 +213,10 @@ func descriptorOf(gvk GVK) *shape.Shape {
 var producerShape = shape.Object("The Unit, and the exact source of it, that published the artifact.",
 	shape.Required("apiVersion", shape.OneOf(UnitAPI), "API version of the Unit."),
 	shape.Required("kind", shape.Text(kindName), "Kind of the Unit."),
-	shape.Required("name", shape.Text(localName), "Local name of the Unit."),
-	shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME."),
+	shape.Required("name", shape.Text(NameRule), "Local name of the Unit."),
+	shape.Required("qualifiedName", shape.Text(QualifiedNameRule), "NAME, or STACK/NAME."),
 	shape.Required("driverVersion", shape.AnyInteger, "Version of the driver's behaviour."),
-	shape.Required("sourceRevision", shape.Text(objectID), "Commit of the source, or 40 zeros for a Unit without one."),
+	shape.Required("sourceRevision", shape.Text(ObjectIDRule), "Commit of the source, or 40 zeros for a Unit without one."),
 	shape.Required("inputHashVersion", shape.Integer(1, 0), "Version of the input hash."),
 	shape.Required("inputHash", shape.Text(sha256Digest), "Input hash of the Unit."))
 
@@ -231,6 +231,6 @@ var artifactShapes = map[string]*shape.Shape{
 }
 
 func artifactShape(kind, doc string, payload shape.Field) *shape.Shape {
-	return envelopeShape(GVK{ArtifactAPI, kind}, doc, authoredMetadata(localName),
+	return envelopeShape(GVK{ArtifactAPI, kind}, doc, authoredMetadataShape(NameRule),
 		shape.Required("producer", producerShape, "The Unit that published it."), payload)
 }

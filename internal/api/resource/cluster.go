@@ -15,10 +15,10 @@ func clusterShape(str *shape.Shape) *shape.Shape {
 			shape.Omitted("clientCertificate", secretSource, "A client certificate as PEM text, plain or in base64."),
 			shape.Omitted("clientKey", secretSource, "The key of the client certificate."),
 			shape.Omitted("exec", shape.Object("A credential plugin, as in a kubeconfig.",
-				shape.Required("command", shape.Text(nonEmpty), "The program, for example aws."),
+				shape.Required("command", shape.Text(NonEmptyRule), "The program, for example aws."),
 				shape.Omitted("args", shape.List(str), "Its arguments."),
 				shape.Omitted("env", shape.Table("", envNameRule, str), "Additional environment variables."),
-				shape.Omitted("apiVersion", shape.Text(nonEmpty), "Version of its response. Default: client.authentication.k8s.io/v1beta1."),
+				shape.Omitted("apiVersion", shape.Text(NonEmptyRule), "Version of its response. Default: client.authentication.k8s.io/v1beta1."),
 			), "A program that returns credentials."))),
 	)
 }

@@ -95,9 +95,9 @@ func errorAt(file string, n *document.Node, message, fix string, keys ...string)
 	return c.Err()
 }
 
-// checkLocalName checks that a qualifiedName ends in the local name next to it. keys is the path of the mapping that has both, and
+// CheckLocalName checks that a qualifiedName ends in the local name next to it. keys is the path of the mapping that has both, and
 // name is the key of the local name.
-func checkLocalName(file string, n *document.Node, name string, keys ...string) error {
+func CheckLocalName(file string, n *document.Node, name string, keys ...string) error {
 	at := n.Path(keys...)
 	local := at.Get(name).Str()
 	qualified := at.Get("qualifiedName").Str()

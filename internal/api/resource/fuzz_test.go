@@ -81,3 +81,8 @@ func stable(t *testing.T, w writer, decode func(string, []byte) (writer, error))
 		}
 	}
 }
+
+// A writer is a decoded document that can be written again.
+type writer interface {
+	Encode(document.Format) ([]byte, error)
+}

@@ -60,7 +60,7 @@ var resourceListShape = envelopeShape(GVK{"inspection.gitopsctr.io/v1", "Resourc
 	"The output of gitopsctr get for multiple resources.", shape.NoMembers,
 	shape.Required("items", shape.List(shape.Object("A resource.",
 		shape.Required("provenance", shape.Object("Where it was read from.",
-			shape.Required("environment", shape.OrNull(shape.Text(localName)), "Its environment, null for the Project."),
+			shape.Required("environment", shape.OrNull(shape.Text(NameRule)), "Its environment, null for the Project."),
 			shape.Required("plane", shape.OneOf("source", "desired", "observed"), "The plane that it belongs to."),
 			shape.Required("ref", shape.OrNull(shape.AnyText), "The branch, null for the work tree."),
 			shape.Required("revision", shape.OrNull(shape.AnyText), "The commit, null for the work tree."),
@@ -87,7 +87,7 @@ func TestPublishedSchemas(t *testing.T) {
 	if len(want) != 32 {
 		t.Errorf("want 32 schemas, got %d", len(want))
 	}
-	want["index.json"] = document.EncodeJSON(document.NewMap(schemaOne, document.NewField("apis", apis)))
+	want["index.json"] = document.EncodeJSON(document.NewMap(document.NewField("schema", document.NewInt(1)), document.NewField("apis", apis)))
 	if *update {
 		writeSchemas(t, want)
 	}

@@ -39,7 +39,7 @@ var command = UnitKind{
 }
 
 func commandSpec(source, inputs *shape.Shape, tail ...shape.Field) *shape.Shape {
-	script := shape.Text(nonEmpty)
+	script := shape.Text(NonEmptyRule)
 	return unitSpec("Shell commands that run when their files or inputs change.", append([]shape.Field{
 		specSchemaField,
 		shape.Optional("source", source, "The files of the commands. Without it they run in an empty directory."),
@@ -51,7 +51,7 @@ func commandSpec(source, inputs *shape.Shape, tail ...shape.Field) *shape.Shape 
 			shape.Omitted("verify", script, "Checks for drift without side effects. Exits with 0 for no drift and 2 for drift."),
 			shape.Omitted("destroy", script, "Runs when the Unit is deleted. Without it, the deletion runs nothing."),
 		), "The commands, which run in source.path."),
-		shape.Omitted("observeOutputs", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(nonEmpty), Unique: true},
+		shape.Omitted("observeOutputs", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(NonEmptyRule), Unique: true},
 			"Names of the outputs to record in the Receipt, where other Units can read them."),
 		shape.Omitted("rollbackPolicy", shape.OneOf("apply", "skip"),
 			"What a rollback does: apply the earlier version (the default), or skip the Unit and keep its last outputs."),

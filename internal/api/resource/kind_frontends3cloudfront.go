@@ -70,13 +70,13 @@ var (
 	)
 	frontendPull    = shape.Object("How the bundle is pulled.", providerField())
 	frontendHeaders = shape.Added("headers", shape.List(shape.Object("A rule for the HTTP headers of files.",
-		shape.Required("path", shape.Text(nonEmpty), "Glob of files in the bundle, such as fonts/** or **/*.json."),
+		shape.Required("path", shape.Text(NonEmptyRule), "Glob of files in the bundle, such as fonts/** or **/*.json."),
 		shape.Omitted("cacheControl", shape.AnyText, "The Cache-Control header. An empty string sets none."),
-		shape.Omitted("contentType", shape.Text(nonEmpty), "The Content-Type header."),
+		shape.Omitted("contentType", shape.Text(NonEmptyRule), "The Content-Type header."),
 	)), "Rules that override the default headers. For each header, the first matching rule that sets it wins.")
 	frontendKeepAssets = shape.Added("keepAssets", shape.Text(durationRule),
 		"How long the assets of earlier releases stay in the bucket, at least. 0s removes them at once. Default: 168h.")
-	frontendKeepPaths = shape.Added("keepPaths", shape.List(shape.Text(nonEmpty)),
+	frontendKeepPaths = shape.Added("keepPaths", shape.List(shape.Text(NonEmptyRule)),
 		"Globs of objects and directories that a release never deletes, such as uploads/**. They do not count as drift.")
 )
 

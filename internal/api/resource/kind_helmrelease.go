@@ -60,7 +60,7 @@ func helmFields(str, values, patch, cluster *shape.Shape) []shape.Field {
 		shape.Required("releaseName", str, "Name of the release."),
 		shape.Required("namespace", str, "Namespace of the release."),
 		shape.Omitted("createNamespace", shape.AnyFlag, "Create the namespace at the installation. It is never deleted."),
-		shape.Omitted("valuesFiles", shape.List(shape.Text(nonEmpty)),
+		shape.Omitted("valuesFiles", shape.List(shape.Text(NonEmptyRule)),
 			"Values files, relative to source.path and optionally encrypted with SOPS. Later ones win."),
 		shape.Omitted("values", values, "Values of the chart. They override valuesFiles."),
 		shape.Omitted("secretValues", shape.Table("", helmValuePointer, secretSource),
@@ -90,7 +90,7 @@ func helmChart(str *shape.Shape) *shape.Shape {
 }
 
 var helmLogin = shape.Object("A login with basic authentication.",
-	shape.Required("username", shape.Text(nonEmpty), "The user name."),
+	shape.Required("username", shape.Text(NonEmptyRule), "The user name."),
 	shape.Required("password", secretSource, "The password or token."))
 
 var helmLoginHost = shape.Pattern(`^[A-Za-z0-9.-]+(:[0-9]+)?$`, "a host such as charts.example.com or localhost:5000")

@@ -78,9 +78,9 @@ func imageBuild(args *shape.Shape) *shape.Shape {
 		shape.Omitted("platform", shape.AnyText, "Platform of the image, for example linux/amd64. Either this or platforms is required."),
 		shape.Added("platforms", &shape.Shape{Kind: shape.ListKind, Elem: shape.AnyText, MinItems: 1, Unique: true},
 			"Platforms of a multi-platform image. Several need docker buildx."),
-		shape.Added("context", shape.Text(sourcePath),
+		shape.Added("context", shape.Text(SourcePathRule),
 			"Directory that is sent to the builder, relative to the repository root. Default: the root."),
-		shape.Added("target", shape.Text(nonEmpty), "The stage to build. Default: the last."),
+		shape.Added("target", shape.Text(NonEmptyRule), "The stage to build. Default: the last."),
 		shape.Added("args", args,
 			"Build arguments, which are visible in the image. {revision} and {shortRevision} in a value stand for the pinned commit."),
 		shape.Added("secrets", shape.Table("", nil, secretSource), "Secrets for RUN --mount=type=secret, by ID."))

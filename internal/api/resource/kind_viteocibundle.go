@@ -36,9 +36,9 @@ var (
 	bundleBuild = shape.Widened(shape.Object("", shape.Required("nodeVersion", shape.OneOf("24"), "")), shape.Object("How the bundle is built.",
 		shape.Omitted("nodeVersion", shape.AnyText,
 			"The version that node in PATH must have, in quotes: \"26\" or \"26.10\". Default: it is not checked."),
-		shape.Added("commands", shape.List(shape.Text(nonEmpty)),
+		shape.Added("commands", shape.List(shape.Text(NonEmptyRule)),
 			"Shell commands that install the dependencies and build the site, in source.path. Default: npm ci and npm run build."),
-		shape.Added("output", shape.Text(nonEmpty), "Directory of the built site, relative to source.path. Default: dist.")))
+		shape.Added("output", shape.Text(NonEmptyRule), "Directory of the built site, relative to source.path. Default: dist.")))
 	bundlePublish = shape.Object("Where the bundle is published.",
 		shape.Required("repository", shape.AnyText, "REGISTRY/PATH, without tag or digest."),
 		providerField())

@@ -1,5 +1,6 @@
 // Package resource holds the typed documents of gitopsctr: their kinds, names, addresses and metadata, strict decoding and canonical
-// encoding, digests and UIDs (docs/spec/documents.md). It knows no git, no drivers and no file access.
+// encoding, digests and UIDs (docs/spec/documents.md). It knows no git, no drivers and no file access. The controller's hidden
+// records are in package records.
 package resource
 
 // API versions of the documents (docs/spec/documents.md).

@@ -110,8 +110,11 @@ func pointAtEqual[T comparable](a, b *T) bool {
 	return *a == *b
 }
 
-// metadataOf decodes metadata that has passed its shape check.
-func metadataOf(n *document.Node) Metadata {
+// MetadataFromNode decodes metadata that has passed the check of DesiredMetadataShape.
+func MetadataFromNode(file string, n *document.Node) (Metadata, error) {
+	if err := checkMetadata(file, n); err != nil {
+		return Metadata{}, err
+	}
 	m := Metadata{Name: n.Get("name").Str(), UID: n.Get("uid").Str()}
 	if labels := n.Get("labels"); labels != nil {
 		m.Labels = make([]Label, 0, len(labels.Fields()))
@@ -127,7 +130,7 @@ func metadataOf(n *document.Node) Metadata {
 		generation, _ := d.Get("generation").Int64()
 		m.Deletion = &Deletion{generation, d.Get("resourceDigest").Str()}
 	}
-	return m
+	return m, nil
 }
 
 // checkMetadata checks the partition label, which the shape cannot express.
@@ -137,28 +140,29 @@ func checkMetadata(file string, n *document.Node) error {
 		return nil
 	}
 	c := shape.Checker{File: file, Path: []string{"metadata", "labels", PartitionLabel}}
-	c.Check(shape.Text(identifier), partition)
+	c.Check(shape.Text(IdentifierRule), partition)
 	if n.Has("ownerReferences") {
 		c.AddError(partition, "an owned resource has no partition of its own", "remove the label; the owner has it")
 	}
 	return c.Err()
 }
 
-func authoredMetadata(name *shape.Rule) *shape.Shape {
+func authoredMetadataShape(name *shape.Rule) *shape.Shape {
 	return shape.Object("", shape.Required("name", shape.Text(name), "Name of the document; its file has the same name."))
 }
 
-func desiredMetadata(name *shape.Rule) *shape.Shape {
+// DesiredMetadataShape returns the shape of the metadata on a desired branch, for a kind whose names follow a rule.
+func DesiredMetadataShape(name *shape.Rule) *shape.Shape {
 	return shape.Named("metadata", shape.Object("Name, identity and owner of the resource.",
 		shape.Required("name", shape.Text(name), "Name of the document; the last part of its path."),
-		shape.Required("uid", shape.Text(identifier), "Identity of this incarnation of the resource."),
-		shape.Omitted("labels", shape.Table("Labels. "+PartitionLabel+" puts a root resource into a partition.", nonEmpty, shape.AnyText),
+		shape.Required("uid", shape.Text(IdentifierRule), "Identity of this incarnation of the resource."),
+		shape.Omitted("labels", shape.Table("Labels. "+PartitionLabel+" puts a root resource into a partition.", NonEmptyRule, shape.AnyText),
 			"Labels, in written order."),
 		shape.Omitted("ownerReferences", &shape.Shape{Kind: shape.ListKind, MinItems: 1, MaxItems: 1, Elem: shape.Object("The Stack that owns this Unit.",
-			shape.Required("apiVersion", shape.Text(nonEmpty), "API version of the owner."),
-			shape.Required("kind", shape.Text(nonEmpty), "Kind of the owner."),
-			shape.Required("name", shape.Text(nonEmpty), "Name of the owner."),
-			shape.Required("uid", shape.Text(identifier), "UID of the owner."))}, "The one owner; absent for a root resource."),
+			shape.Required("apiVersion", shape.Text(NonEmptyRule), "API version of the owner."),
+			shape.Required("kind", shape.Text(NonEmptyRule), "Kind of the owner."),
+			shape.Required("name", shape.Text(NonEmptyRule), "Name of the owner."),
+			shape.Required("uid", shape.Text(IdentifierRule), "UID of the owner."))}, "The one owner; absent for a root resource."),
 		shape.Omitted("deletion", shape.Object("The mark of a resource that is to be deleted.",
 			shape.Required("generation", shape.Integer(0, 1), "Deletion generation, starting at 1."),
 			shape.Required("resourceDigest", shape.Text(sha256Digest), "Content digest of the resource without this mark.")),

@@ -20,5 +20,5 @@ func (m Metadata) WithFormerNames(names []string) Metadata {
 	return m.WithLabel(MovedFromLabel, strings.Join(names, ","))
 }
 
-var movedFromField = shape.Added("movedFrom", shape.Text(qualifiedName),
+var movedFromField = shape.Added("movedFrom", shape.Text(QualifiedNameRule),
 	"The earlier name of this Unit, as NAME or STACK/NAME. The Unit takes over what that one deployed.")

@@ -8,29 +8,28 @@ import (
 
 // The rules of docs/spec/documents.md, and of the digests and revisions that documents hold.
 var (
-	localName = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]*$`, OK: isName,
+	NameRule = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]*$`, OK: isName,
 		Description: "a name: lower-case letters, digits and dashes, starting with a letter or digit"}
-	identifier = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]{0,62}$`, OK: isIdentifier,
+	IdentifierRule = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]{0,62}$`, OK: isIdentifier,
 		Description: "an identifier: 1 to 63 lower-case letters, digits and dashes, starting with a letter or digit"}
-	qualifiedName = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]*(/[a-z0-9][a-z0-9-]*)*$`, OK: isQualifiedName,
+	QualifiedNameRule = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]*(/[a-z0-9][a-z0-9-]*)*$`, OK: isQualifiedName,
 		Description: `a qualified name such as "app" or "stack/app"`}
-	leaseToken = shape.Pattern(`^[a-z0-9][a-z0-9-]{0,127}$`, "a lease token")
-	objectID   = &shape.Rule{Pattern: `^[0-9a-f]{40}$`, OK: IsRevision,
+	ObjectIDRule = &shape.Rule{Pattern: `^[0-9a-f]{40}$`, OK: IsRevision,
 		Description: "a full Git object id: 40 lower-case hexadecimal digits"}
 	sha256Digest = &shape.Rule{Pattern: `^sha256:[0-9a-f]{64}$`, OK: isDigest,
 		Description: "a digest: sha256: and 64 lower-case hexadecimal digits"}
 	anyDigest = shape.Pattern(`^[a-z0-9]+:[0-9a-f]{64}$`,
 		"a digest: an algorithm, a colon and 64 lower-case hexadecimal digits")
-	nonEmpty = &shape.Rule{Pattern: `^[\s\S]`, Description: "a non-empty string", OK: func(s string) bool { return s != "" }}
-	kindName = shape.Pattern(`^[A-Z][A-Za-z0-9]*$`,
+	NonEmptyRule = &shape.Rule{Pattern: `^[\s\S]`, Description: "a non-empty string", OK: func(s string) bool { return s != "" }}
+	kindName     = shape.Pattern(`^[A-Z][A-Za-z0-9]*$`,
 		"a kind: letters and digits, starting with a capital")
 	apiVersion  = shape.Pattern(`^[^/]+/[^/]+$`, "an API version such as unit.gitopsctr.io/v1")
 	jsonPointer = shape.Pattern(`^(/([^~]|~[01])*)?$`,
 		`a JSON Pointer: empty, or "/" and keys separated by "/" ("~" is written ~0, "/" is written ~1)`)
-	sourcePath = shape.Compiled(shape.Rule{Pattern: `^[^/]`, Not: `(^|/)\.\.(/|$)`,
+	SourcePathRule = shape.Compiled(shape.Rule{Pattern: `^[^/]`, Not: `(^|/)\.\.(/|$)`,
 		Description: `a path inside the repository: relative, not empty, without ".."`})
 	// rootedPath is sourcePath for the fields that start at the repository's root.
-	rootedPath = shape.Compiled(shape.Rule{Pattern: sourcePath.Pattern, Not: sourcePath.Not,
+	rootedPath = shape.Compiled(shape.Rule{Pattern: SourcePathRule.Pattern, Not: SourcePathRule.Not,
 		Description: `a path that starts at the repository's root: not empty, without a leading "/" and without ".."`})
 	portablePath = shape.Compiled(shape.Rule{Pattern: `^[^/\\]+(/[^/\\]+)*$`, Not: `(^|/)\.\.?(/|$)`,
 		Description: `a relative path with "/" between its parts, without "." and ".." parts`})
@@ -48,13 +47,33 @@ var (
 )
 
 // CheckName checks a local name: of a Unit, an environment, or one part of a qualified name (docs/spec/documents.md).
-func CheckName(s string) error { return localName.Check(s) }
+func CheckName(s string) error { return NameRule.Check(s) }
 
 // CheckUID checks a UID, a partition, or the name of a Stack, a StackTemplate, a parameter or a Unit template.
-func CheckUID(s string) error { return identifier.Check(s) }
+func CheckUID(s string) error { return IdentifierRule.Check(s) }
 
 // CheckQualifiedName checks local names joined by "/".
-func CheckQualifiedName(s string) error { return qualifiedName.Check(s) }
+func CheckQualifiedName(s string) error { return QualifiedNameRule.Check(s) }
+
+// ExternalName returns the name by which other environments know a Unit: "shared:dns". No qualified name contains a colon.
+// Without an environment it returns the Unit's own name.
+func ExternalName(environment, unit string) string {
+	if environment == "" {
+		return unit
+	}
+	return environment + ":" + unit
+}
+
+// SplitExternal is the inverse of ExternalName.
+func SplitExternal(name string) (environment, unit string) {
+	if environment, unit, ok := strings.Cut(name, ":"); ok {
+		return environment, unit
+	}
+	return "", name
+}
+
+// IsExternal reports whether a name refers to a Unit of another environment.
+func IsExternal(name string) bool { return strings.Contains(name, ":") }
 
 // IsRevision reports whether s is a full commit id: 40 lower-case hexadecimal digits.
 func IsRevision(s string) bool { return len(s) == 40 && isHex(s) }

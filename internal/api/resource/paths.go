@@ -21,6 +21,8 @@ const (
 	CleanupPath          = ".gitopsctr/cleanup/units"
 	TombstonesPath       = ".gitopsctr/incarnations/resources"
 	ContextsPath         = ".gitopsctr/projection-contexts"
+	AttemptsPath         = ".gitopsctr/attempts/units"    // on the observed ref
+	DeploymentsPath      = ".gitopsctr/deployments/units" // on the observed ref
 	TeardownsPath        = ".gitopsctr/teardowns/units"
 	LeasesPath           = ".gitopsctr/effect-leases/units"
 	LeaseStorePath       = ".gitopsctr/effect-leases/.store"
@@ -116,7 +118,7 @@ func Index(paths []string, collection string) (map[string]string, error) {
 		case name == "":
 			continue
 		case !ok:
-			return nil, &document.Error{File: p, Message: shape.Quote(name) + " is not " + qualifiedName.Description, Fix: "rename or remove the file"}
+			return nil, &document.Error{File: p, Message: shape.Quote(name) + " is not " + QualifiedNameRule.Description, Fix: "rename or remove the file"}
 		}
 		if other, twice := found[name]; twice {
 			pair := []string{other, p}

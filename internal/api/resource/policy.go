@@ -220,10 +220,10 @@ func policyField() shape.Field {
 	fields = append(fields,
 		shape.Omitted("services", shape.OneOf("together", "independent", "named"), "Has no effect. Services always behave as under named."),
 		shape.Added("promoteService", shape.OneOf("connected", "named"), "Has no effect."),
-		shape.Added("serviceUnits", serviceUnitsShape, "The direct Units of each declared service."),
+		shape.Added("serviceUnits", ServiceUnitsShape, "The direct Units of each declared service."),
 		shape.Added("disposable", shape.List(shape.Text(disposableType)),
 			"Kubernetes kinds and Terraform resource types whose deletion or replacement needs no approval under destroy or reviewedPlan: deletions."),
-		shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
+		shape.Omitted("planCheck", shape.Text(NonEmptyRule), "Shell command that must accept each Unit's plan JSON."))
 	fields = append(fields, executionFields()...)
 	return shape.Added("policy", shape.Object(doc, fields...), doc)
 }

@@ -136,9 +136,9 @@ var projectShape = envelopeShape(GVK{CoreAPI, "Project"}, "Configuration of a re
 	shape.Object("", shape.Required("name", shape.Text(projectName), "Name of the project.")),
 	shape.Required("spec", shape.Object("The configuration.",
 		shape.Default("writeFormat", shape.OneOf("yaml", "json"), document.NewString("yaml"), "Format of the documents that are written."),
-		shape.Default("environmentsPath", shape.Text(sourcePath), document.NewString("deployment/environments"),
+		shape.Default("environmentsPath", shape.Text(SourcePathRule), document.NewString("deployment/environments"),
 			"Directory that holds one directory per environment."),
-		shape.Default("stackTemplatesPath", shape.Text(sourcePath), document.NewString("deployment/stack-templates"),
+		shape.Default("stackTemplatesPath", shape.Text(SourcePathRule), document.NewString("deployment/stack-templates"),
 			"Directory of the StackTemplates."),
 		shape.Omitted("environmentDefaults", shape.Object("Defaults of all environments.",
 			shape.Required("refs", &shape.Shape{Kind: shape.ObjectKind, AtLeastOne: true, Doc: "Branches of an environment.", Fields: []shape.Field{
@@ -162,9 +162,9 @@ var projectShape = envelopeShape(GVK{CoreAPI, "Project"}, "Configuration of a re
 					"Leases are kept on a branch."),
 			)), "Where leases are kept; null: no leases."))), "Locks that stop two runs from changing a Unit at once. null disables them."),
 		shape.Added("checkout", shape.Object("The private copies of the repository in which drivers run.",
-			shape.Required("exclude", shape.List(shape.Text(sourcePath)),
+			shape.Required("exclude", shape.List(shape.Text(SourcePathRule)),
 				"Globs, relative to the repository root, of large paths that are checked out only for Units that have them as inputs."),
 		), "The private copies of the repository in which drivers run."),
-		shape.Added("unmanaged", shape.List(shape.Text(sourcePath)),
+		shape.Added("unmanaged", shape.List(shape.Text(SourcePathRule)),
 			"Directories or patterns, relative to the repository root, whose Terraform roots, Terragrunt units and applications have no Unit on purpose."),
 	), "The configuration."))

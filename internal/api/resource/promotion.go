@@ -90,13 +90,13 @@ func (p *Promotion) CandidateContext() *document.Node {
 }
 
 var promotionShape = envelopeShape(GVK{CoreAPI, "Promotion"}, "The record of a promotion from another environment.",
-	authoredMetadata(localName),
+	authoredMetadataShape(NameRule),
 	shape.Required("spec", shape.Object("The promoted revisions.",
 		shape.Required("source", shape.Object("The promoted state.",
-			shape.Required("environment", shape.Text(localName), "The environment."),
-			shape.Required("desiredRef", shape.Text(nonEmpty), "Its desired branch."),
-			shape.Required("desiredRevision", shape.Text(objectID), "Commit of its desired state."),
-			shape.Required("observedRef", shape.Text(nonEmpty), "Its observed branch."),
-			shape.Required("observedRevision", shape.OrNull(shape.Text(objectID)),
+			shape.Required("environment", shape.Text(NameRule), "The environment."),
+			shape.Required("desiredRef", shape.Text(NonEmptyRule), "Its desired branch."),
+			shape.Required("desiredRevision", shape.Text(ObjectIDRule), "Commit of its desired state."),
+			shape.Required("observedRef", shape.Text(NonEmptyRule), "Its observed branch."),
+			shape.Required("observedRevision", shape.OrNull(shape.Text(ObjectIDRule)),
 				"Commit of its observed state, null without one.")), "The promoted state."),
-		shape.Required("specificationRevision", shape.Text(objectID), "Commit whose authored documents were used.")), "The promoted revisions."))
+		shape.Required("specificationRevision", shape.Text(ObjectIDRule), "Commit whose authored documents were used.")), "The promoted revisions."))

@@ -80,7 +80,7 @@ func ReceiptFromNode(file string, n *document.Node) (*Receipt, error) {
 	if err := shape.Check(file, "", shapes.result, n); err != nil {
 		return nil, err
 	}
-	if err := checkLocalName(file, n, "name", "spec", "subject"); err != nil {
+	if err := CheckLocalName(file, n, "name", "spec", "subject"); err != nil {
 		return nil, err
 	}
 	if name, subject := n.Path("metadata", "name").Str(), n.Path("spec", "subject", "name").Str(); name != subject {
@@ -199,8 +199,8 @@ func receiptDocument(doc string, kinds []string, result, artifacts *shape.Shape)
 	subject := shape.Object("The Unit.",
 		shape.Required("apiVersion", shape.OneOf(UnitAPI), "API version of the Unit."),
 		shape.Required("kind", shape.OneOf(kinds...), "Kind of the Unit."),
-		shape.Required("name", shape.Text(localName), "Local name of the Unit."),
-		shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME."))
+		shape.Required("name", shape.Text(NameRule), "Local name of the Unit."),
+		shape.Required("qualifiedName", shape.Text(QualifiedNameRule), "NAME, or STACK/NAME."))
 	published := shape.Omitted("artifacts", shape.OrNull(artifacts), "Artifacts by name; absent when the kind has none.")
 	if artifacts.Kind == shape.ObjectKind && len(artifacts.Fields) > 0 {
 		published = shape.Required("artifacts", artifacts, "Artifacts by name.")
@@ -211,12 +211,12 @@ func receiptDocument(doc string, kinds []string, result, artifacts *shape.Shape)
 		f.Presence = shape.IsOmitted
 		resolved.Fields = append(resolved.Fields, f)
 	}
-	return envelopeShape(GVK{CoreAPI, "Receipt"}, doc, authoredMetadata(localName),
+	return envelopeShape(GVK{CoreAPI, "Receipt"}, doc, authoredMetadataShape(NameRule),
 		shape.Required("spec", shape.Object("The deployed Unit and its inputs.",
 			shape.Required("subject", subject, "The Unit."),
 			shape.Required("desired", shape.Object("The desired document that was applied.",
-				shape.Required("unitBlob", shape.Text(objectID), "Git blob id of the desired document."),
-				shape.Omitted("revision", shape.OrNull(shape.Text(objectID)), "Commit of the desired ref that held it.")),
+				shape.Required("unitBlob", shape.Text(ObjectIDRule), "Git blob id of the desired document."),
+				shape.Omitted("revision", shape.OrNull(shape.Text(ObjectIDRule)), "Commit of the desired ref that held it.")),
 				"The desired document that was applied."),
 			shape.Omitted("resolvedInputs", shape.OrNull(resolved), "Fingerprints of the referenced documents.")),
 			"The deployed Unit and its inputs."),

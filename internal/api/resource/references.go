@@ -37,7 +37,7 @@ func newReference(parameters bool) *shape.Shape {
 	format := shape.Added("format", text(formatText),
 		"A string in which each {} stands for the value or its dryFallback, for example postgres://{}:5432/orders. "+
 			"The value must be a string, a number or a boolean.")
-	environment := shape.Added("environment", text(localName), "The environment of that Unit. Default: this environment.")
+	environment := shape.Added("environment", text(NameRule), "The environment of that Unit. Default: this environment.")
 	at := func(what, example string) shape.Field {
 		return shape.Default("pointer", text(jsonPointer), document.NewString(""),
 			"JSON Pointer into "+what+", for example "+example+"; empty is the whole value.")
@@ -49,19 +49,19 @@ func newReference(parameters bool) *shape.Shape {
 	ref := shape.Union("A reference to a value in another document. It must be the only key of its mapping.", "",
 		shape.Case("fromReceipt", shape.Object("Reads a Unit's recorded result, such as a Terraform output.",
 			shape.Required("fromReceipt", shape.Object("", environment,
-				shape.Required("unit", text(qualifiedName), "The Unit that is read: NAME, or STACK/NAME."),
+				shape.Required("unit", text(QualifiedNameRule), "The Unit that is read: NAME, or STACK/NAME."),
 				inReceipt, format, fallback), "A value from the Receipt of another Unit."))),
 		shape.Case("fromArtifact", shape.Object("A value from an artifact that a Unit published.",
 			shape.Required("fromArtifact", shape.Object("", environment,
-				shape.Required("unit", text(qualifiedName), "The Unit that publishes the artifact: NAME, or STACK/NAME."),
-				artifactSelector("name", text(qualifiedName), "The name of the artifact, for example containers."),
+				shape.Required("unit", text(QualifiedNameRule), "The Unit that publishes the artifact: NAME, or STACK/NAME."),
+				artifactSelector("name", text(QualifiedNameRule), "The name of the artifact, for example containers."),
 				artifactSelector("apiVersion", text(apiVersion), "The API version of the artifact, artifact.gitopsctr.io/v1."),
 				artifactSelector("kind", text(kindName), "The kind of the artifact: ContainerImages or FrontendBundle."),
 				inArtifact, format, fallback), "A value from an artifact of another Unit."))),
 		shape.Case("fromPromotion", shape.Object("A value from the source environment of a promotion.",
 			shape.Required("fromPromotion", shape.Object("",
-				shape.Omitted("unit", text(qualifiedName), "The Unit of the source environment; this Unit when absent."),
-				shape.Added("artifact", text(qualifiedName),
+				shape.Omitted("unit", text(QualifiedNameRule), "The Unit of the source environment; this Unit when absent."),
+				shape.Added("artifact", text(QualifiedNameRule),
 					"Reads this artifact of the Unit, for example containers, instead of its spec."),
 				shape.Omitted("pointer", text(jsonPointer),
 					"JSON Pointer into its spec; the place of this reference when absent."), fallback),
@@ -73,7 +73,7 @@ func newReference(parameters bool) *shape.Shape {
 	if parameters {
 		ref.Variants = append(ref.Variants, shape.Case("fromParameter", shape.Object("The value of a parameter of the StackTemplate.",
 			shape.Required("fromParameter", shape.Object("",
-				shape.Required("name", shape.Text(qualifiedName), "The name of the parameter.")), "The value of a parameter."))))
+				shape.Required("name", shape.Text(QualifiedNameRule), "The name of the parameter.")), "The value of a parameter."))))
 	}
 	ref.Name = "reference"
 	template.Reference = ref // closes the cycle: a dryFallback may contain references

@@ -41,10 +41,11 @@ func DecodeRoot(kind, file string, data []byte) (*Root, error) {
 	if n, err = completeRoot(kind, file, n, rootDocuments[kind].desired); err != nil {
 		return nil, err
 	}
-	if err := checkMetadata(file, n.Get("metadata")); err != nil {
+	metadata, err := MetadataFromNode(file, n.Get("metadata"))
+	if err != nil {
 		return nil, err
 	}
-	return &Root{kind, metadataOf(n.Get("metadata")), n.Get("spec")}, nil
+	return &Root{kind, metadata, n.Get("spec")}, nil
 }
 
 // Node returns the whole document in written order, "$schema" included.

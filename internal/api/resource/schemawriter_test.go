@@ -255,7 +255,7 @@ func isReference() *document.Node {
 }
 
 func withRule(n *document.Node, r *shape.Rule) *document.Node {
-	if r == nonEmpty {
+	if r == NonEmptyRule {
 		return n.With("minLength", document.NewInt(1))
 	}
 	n = n.With("pattern", str(r.Pattern)).With("patternErrorMessage", str("must be "+r.Description))

@@ -62,9 +62,9 @@ var secretSource = &shape.Shape{Kind: shape.UnionKind, Name: "secretSource", Ele
 	Variants: []shape.Variant{
 		shape.Case("fromOutput", shape.Object("An output of another Unit, read from its state.",
 			shape.Required("fromOutput", shape.Object("",
-				shape.Omitted("environment", shape.Text(localName), "The environment of that Unit. Default: this environment."),
-				shape.Required("unit", shape.Text(qualifiedName), "The Terraform Unit that is read: NAME, or STACK/NAME."),
-				shape.Required("name", shape.Text(nonEmpty), "The name of the output. It need not be in observeOutputs."),
+				shape.Omitted("environment", shape.Text(NameRule), "The environment of that Unit. Default: this environment."),
+				shape.Required("unit", shape.Text(QualifiedNameRule), "The Terraform Unit that is read: NAME, or STACK/NAME."),
+				shape.Required("name", shape.Text(NonEmptyRule), "The name of the output. It need not be in observeOutputs."),
 				shape.Omitted("pointer", shape.Text(jsonPointer), "JSON Pointer into the output's value. Default: the whole value."),
 			), "An output of another Unit, which is deployed first. This Unit runs again when it changes."))),
 		shape.Case("fromSops", shape.Object("A value in a SOPS-encrypted file.",

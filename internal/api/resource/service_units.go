@@ -121,4 +121,5 @@ func checkServiceUnits(file string, n *document.Node, keys ...string) error {
 	return c.Err()
 }
 
-var serviceUnitsShape = shape.Table("", localName, &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(qualifiedName), MinItems: 1})
+// ServiceUnitsShape is the shape of stored ServiceUnits.
+var ServiceUnitsShape = shape.Table("", NameRule, &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(QualifiedNameRule), MinItems: 1})

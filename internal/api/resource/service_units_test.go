@@ -1,7 +1,6 @@
 package resource
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -58,22 +57,5 @@ func TestServiceUnitsLineIsValid(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, env.Policy.ServiceUnits); diff != "" {
 		t.Errorf("%s (-want +got):\n%s", want.Line(), diff)
-	}
-}
-
-func TestServicesRecordHasServiceUnitsOnlyIfDeclared(t *testing.T) {
-	t.Parallel()
-	for _, want := range []ServiceUnits{nil, {"data": {"db"}}} {
-		data, err := ServicesRecord{ServiceUnits: want}.Encode()
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, err := DecodeServicesRecord(data)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !cmp.Equal(want, got.ServiceUnits) || strings.Contains(string(data), "serviceUnits") != (want != nil) {
-			t.Errorf("want %v, got %v from %s", want, got.ServiceUnits, data)
-		}
 	}
 }

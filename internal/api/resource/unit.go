@@ -35,13 +35,11 @@ func UnitFromNode(file string, n *document.Node) (*Unit, error) {
 	if err := shape.Check(file, "", unitDocuments[kind].desired, n); err != nil {
 		return nil, err
 	}
-	if err := checkMetadata(file, n.Get("metadata")); err != nil {
+	metadata, err := MetadataFromNode(file, n.Get("metadata"))
+	if err != nil {
 		return nil, err
 	}
-	return &Unit{
-		File: file, Kind: kind, Metadata: metadataOf(n.Get("metadata")),
-		Spec: shape.Complete(shapesOf(kind).desired, n.Get("spec")),
-	}, nil
+	return &Unit{File: file, Kind: kind, Metadata: metadata, Spec: shape.Complete(shapesOf(kind).desired, n.Get("spec"))}, nil
 }
 
 // NewUnit makes a desired Unit. The spec is one that BuildDesiredSpec returned, or that of another desired Unit.
@@ -137,6 +135,9 @@ func (s *Source) Node() *document.Node {
 	return n
 }
 
+// SelectsNoFiles reports whether a source has inputs: []. No file that its Unit reads then becomes an input.
+func (s *Source) SelectsNoFiles() bool { return s.Inputs != nil && len(s.Inputs) == 0 }
+
 // unitDocuments holds, by kind, the shapes of whole documents: the authored Unit, the desired Unit and, in the field result, the Receipt.
 // Unknown top-level fields of a Unit are ignored.
 var unitDocuments = func() map[string]unitShapes {
@@ -145,9 +146,9 @@ var unitDocuments = func() map[string]unitShapes {
 		gvk := GVK{UnitAPI, kind}
 		spec := shapesOf(kind)
 		all[kind] = unitShapes{
-			authored: shape.Open(envelopeShape(gvk, spec.authored.Doc, authoredMetadata(localName),
+			authored: shape.Open(envelopeShape(gvk, spec.authored.Doc, authoredMetadataShape(NameRule),
 				shape.Required("spec", unitKindOf(kind).withInstructions(spec.authored), "The Unit's configuration."))),
-			desired: shape.Open(envelopeShape(gvk, spec.desired.Doc, desiredMetadata(localName),
+			desired: shape.Open(envelopeShape(gvk, spec.desired.Doc, DesiredMetadataShape(NameRule),
 				shape.Required("spec", spec.desired, "The Unit's configuration, with references resolved."))),
 			result: receiptShape(gvk, spec.result),
 		}

@@ -47,7 +47,7 @@ func AuthoredUnitFromNode(file string, n *document.Node) (*AuthoredUnit, error) 
 // CheckDirect checks the rules for Units outside Stacks: a name of at most 63 characters, and no source revision.
 func (u *AuthoredUnit) CheckDirect() error {
 	if !isIdentifier(u.Name) {
-		return errorAt(u.File, nil, shape.Quote(u.Name)+" is not "+identifier.Description, "shorten it", "metadata", "name")
+		return errorAt(u.File, nil, shape.Quote(u.Name)+" is not "+IdentifierRule.Description, "shorten it", "metadata", "name")
 	}
 	if revision := u.Spec.Path("source", "revision"); !revision.IsNull() {
 		spec := document.NewMap(document.NewField("spec", u.Spec))

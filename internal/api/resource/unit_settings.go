@@ -84,15 +84,15 @@ var (
 // unitSpec is the shape of a Unit's spec: the fields of its kind, followed by the settings that every kind has.
 func unitSpec(doc string, fields ...shape.Field) *shape.Shape {
 	return shape.Object(doc, append(fields,
-		shape.Added("dependsOn", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(qualifiedName), Unique: true},
+		shape.Added("dependsOn", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(QualifiedNameRule), Unique: true},
 			"Units that are deployed before this one and destroyed after it. A reference implies this order already."),
-		shape.Added("rerunAfter", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(qualifiedName), Unique: true},
+		shape.Added("rerunAfter", &shape.Shape{Kind: shape.ListKind, Elem: shape.Text(QualifiedNameRule), Unique: true},
 			"Like dependsOn. This Unit also runs again after each deployment of these Units that changed something."),
 		shape.Added("timeout", shape.Text(durationRule),
 			"Time limit for one operation, including retries, for example 30m. The tool is then interrupted and may stop gracefully."),
 		shape.Added("retry", shape.Object("When a failed operation is retried.",
 			shape.Required("attempts", shape.Integer(0, 1), "Total number of attempts, including the first."),
-			shape.Omitted("errors", shape.List(shape.Text(nonEmpty)),
+			shape.Omitted("errors", shape.List(shape.Text(NonEmptyRule)),
 				"Regular expressions (RE2). Only errors that match one are retried. Default: all errors."),
 			shape.Omitted("delay", shape.Text(durationRule), "Pause before the second attempt; it doubles after each attempt. Default: 5s."),
 		), "Retries a failed operation. Each attempt starts from a clean checkout and plans again."),
@@ -106,7 +106,7 @@ func unitSpec(doc string, fields ...shape.Field) *shape.Shape {
 // prepareField returns the declaration of spec.prepare, for kinds whose driver works in a writable checkout and has no build step of
 // its own.
 func prepareField() shape.Field {
-	return shape.Added("prepare", shape.List(shape.Text(nonEmpty)),
+	return shape.Added("prepare", shape.List(shape.Text(NonEmptyRule)),
 		"Shell commands that run in source.path before every operation, for example to build a zip file.")
 }
 

@@ -1,7 +1,7 @@
 package action
 
 import (
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -26,7 +26,7 @@ type Request struct {
 	// SourceBranchNamed is set if the workflow names Review.SourceBranch, instead of leaving it to the event.
 	SourceBranchNamed bool
 	// FixedProducers are the Receipts of other environments that the job of a stage reads.
-	FixedProducers resource.ExternalReceipts
+	FixedProducers records.ExternalReceipts
 	// EventCommit is set if the event has chosen the commit that the request deploys.
 	EventCommit EventCommit
 	Reporting

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
@@ -67,7 +67,7 @@ func (r taskRunner) runBatch(ctx context.Context, job Job, describe func(error) 
 		Run: b.result.Run, Render: render}
 }
 
-func (r taskRunner) Ask(ctx context.Context, preset workflow.Preset, fixed resource.ExternalReceipts,
+func (r taskRunner) Ask(ctx context.Context, preset workflow.Preset, fixed records.ExternalReceipts,
 	question func(*engine.Engine, stage.Session) error) error {
 	job, err := r.parse(preset)
 	if err != nil || job.Idle != "" {

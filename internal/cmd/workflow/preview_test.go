@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -24,7 +24,7 @@ func (*fakeRunner) Check([]Preset) error { return nil }
 
 func (*fakeRunner) Log(report.Note) {}
 
-func (*fakeRunner) Ask(context.Context, Preset, resource.ExternalReceipts, func(*engine.Engine, stage.Session) error) error {
+func (*fakeRunner) Ask(context.Context, Preset, records.ExternalReceipts, func(*engine.Engine, stage.Session) error) error {
 	return nil
 }
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
@@ -23,7 +23,7 @@ type Runner interface {
 	Run(ctx context.Context, task Task) (TaskResult, error)
 	// Ask opens the engine for an operation, and calls question in its place. The Session is zero unless that is a converge.
 	// The engine reads the fixed producers of other environments as they were with these Receipts.
-	Ask(ctx context.Context, preset Preset, fixed resource.ExternalReceipts, question func(*engine.Engine, stage.Session) error) error
+	Ask(ctx context.Context, preset Preset, fixed records.ExternalReceipts, question func(*engine.Engine, stage.Session) error) error
 	Log(note report.Note)
 }
 

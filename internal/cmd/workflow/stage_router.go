@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
@@ -25,7 +25,7 @@ func (p part) router() stage.Router {
 }
 
 // openSession opens the engine for the run's converge of an environment, and calls use in place of that converge. It reports nothing.
-func (p part) openSession(ctx context.Context, environment string, fixed resource.ExternalReceipts, use func(stage.Session) error) error {
+func (p part) openSession(ctx context.Context, environment string, fixed records.ExternalReceipts, use func(stage.Session) error) error {
 	return p.runner.Ask(ctx, deploymentPresets(p.form, environment)[0], fixed, func(_ *engine.Engine, s stage.Session) error {
 		s.Converge.IdentifiesEffects = !p.form.FollowsStages()
 		return use(s)

@@ -3,7 +3,7 @@ package history
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
@@ -28,13 +28,13 @@ func TestBlockedHotfix(t *testing.T) {
 	} {
 		f := play(t, tt.steps)
 		if tt.failed {
-			attempt := resource.Attempt{UnitBlob: f.desired.BlobID(fileOf("a")), DesiredRevision: f.desired.Revision(), Dirty: true,
-				Operation: resource.AttemptApply, Outcome: resource.AttemptFailed, Time: f.desired.Time()}
+			attempt := records.Attempt{UnitBlob: f.desired.BlobID(fileOf("a")), DesiredRevision: f.desired.Revision(), Dirty: true,
+				Operation: records.AttemptApply, Outcome: records.AttemptFailed, Time: f.desired.Time()}
 			data, err := attempt.Encode()
 			f.check(err)
-			_, err = resource.DecodeAttempt("attempt", data)
+			_, err = records.DecodeAttempt("attempt", data)
 			f.check(err)
-			f.observed = f.commit(f.observed, "Fail", gitstate.Edit{Path: resource.AttemptPath("a"), Content: data})
+			f.observed = f.commit(f.observed, "Fail", gitstate.Edit{Path: records.AttemptPath("a"), Content: data})
 		}
 		blocked, err := f.historyAt(f.desired).BlockedHotfix(t.Context(), "a")
 		f.check(err)

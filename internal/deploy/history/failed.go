@@ -3,7 +3,7 @@ package history
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -54,7 +54,7 @@ func RunFailureOf(state *observed.State, unit string) RunFailure {
 func runFailureIn(tree observed.Tree, u *observed.Unit) RunFailure {
 	attempt, _ := observed.ReadAttempt(tree, u.Name) // the Unit's status reports an invalid record
 	switch {
-	case attempt == nil, attempt.UnitBlob != u.Blob, attempt.Outcome == resource.AttemptStarted:
+	case attempt == nil, attempt.UnitBlob != u.Blob, attempt.Outcome == records.AttemptStarted:
 		return NoRunFailure
 	case !attempt.Outcome.IsFailure():
 		return Interrupted

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -65,7 +66,7 @@ func (h *History) RepeatsFailure(ctx context.Context, files FileComparer, enviro
 }
 
 // producerChanged reports whether a producer of a Unit has changed since it had one of some versions.
-func (h *History) producerChanged(u *observed.Unit, then resource.Generations) bool {
+func (h *History) producerChanged(u *observed.Unit, then records.Generations) bool {
 	for producer, version := range h.state.ProducerVersions(u) {
 		if then[producer] != version {
 			return true

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -22,8 +23,8 @@ func (h *History) seemsRelease(u *observed.Unit) bool {
 }
 
 // seemsRepeated is RepeatsFailure for such a record. A blocked plan does not count: its review stops it again, and prints the approval code.
-func (h *History) seemsRepeated(ctx context.Context, u *observed.Unit, a *resource.Attempt) (bool, error) {
-	hasFailed := a.Operation == resource.AttemptApply && a.Outcome.IsFailure() && a.Step != report.ReviewStep
+func (h *History) seemsRepeated(ctx context.Context, u *observed.Unit, a *records.Attempt) (bool, error) {
+	hasFailed := a.Operation == records.AttemptApply && a.Outcome.IsFailure() && a.Step != report.ReviewStep
 	if !hasFailed || a.UnitBlob != u.Blob {
 		return false, nil
 	}
@@ -33,23 +34,23 @@ func (h *History) seemsRepeated(ctx context.Context, u *observed.Unit, a *resour
 
 // producerRanSince reports whether a producer of a Unit has succeeded after its attempt. Within the environment, the order of the
 // observed commits decides, because recorded times have whole seconds and come from different clocks.
-func (h *History) producerRanSince(ctx context.Context, u *observed.Unit, attempt *resource.Attempt) (ran bool, err error) {
+func (h *History) producerRanSince(ctx context.Context, u *observed.Unit, attempt *records.Attempt) (ran bool, err error) {
 	if slices.ContainsFunc(u.ExternalProducers(), func(name string) bool { return succeededAfter(h.state, name, attempt.Time) }) {
 		return true, nil
 	}
-	var records []string
+	var paths []string
 	for _, producer := range selection.Desired(h.state, u.Name).Producers {
-		records = append(records, resource.DeploymentPath(producer))
-		records = append(records, resource.Representations(resource.UnitsPath+"/"+producer)...)
+		paths = append(paths, records.DeploymentPath(producer))
+		paths = append(paths, resource.Representations(resource.UnitsPath+"/"+producer)...)
 	}
-	if len(records) == 0 {
+	if len(paths) == 0 {
 		return false, nil
 	}
 	err = h.store.History.Log(ctx, h.state.Observed.Revision, func(commit gitstate.LogEntry) (bool, error) {
-		if slices.Contains(commit.Paths, resource.AttemptPath(u.Name)) {
+		if slices.Contains(commit.Paths, records.AttemptPath(u.Name)) {
 			return false, nil
 		}
-		ran = slices.ContainsFunc(commit.Paths, func(path string) bool { return slices.Contains(records, path) })
+		ran = slices.ContainsFunc(commit.Paths, func(path string) bool { return slices.Contains(paths, path) })
 		return !ran, nil
 	})
 	return ran, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -65,7 +66,7 @@ func (f *fixture) step(step string) {
 		name, version := change[:1], change[1:]
 		switch version {
 		case "?":
-			blocks, err := resource.TransitionBlocks{name: "waits"}.Encode()
+			blocks, err := records.TransitionBlocks{name: "waits"}.Encode()
 			f.check(err)
 			edits[0] = gitstate.Edit{Path: resource.BlocksPath, Content: blocks}
 		case "-":

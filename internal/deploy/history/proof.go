@@ -5,6 +5,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -107,7 +108,7 @@ func (h *History) search(ctx context.Context, check func(at *gitstate.Snapshot) 
 
 // evidenceKey returns a string that changes whenever a Unit's Receipt, artifacts, attempt record or deployment record change.
 func evidenceKey(at *gitstate.Snapshot, unit string) string {
-	all := []string{at.BlobID(resource.AttemptPath(unit)), at.BlobID(resource.DeploymentPath(unit))}
+	all := []string{at.BlobID(records.AttemptPath(unit)), at.BlobID(records.DeploymentPath(unit))}
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + unit) {
 		blob, _ := at.Blob(path)
 		all = append(all, blob)

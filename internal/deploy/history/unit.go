@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -108,7 +109,7 @@ func (h *History) changing(ctx context.Context, branch observed.Plane, units ...
 
 // differs compares a Unit's files at two commits. A run that keeps its Receipt still changes the deployment or attempt record.
 func differs(a, b *gitstate.Snapshot, unit string) bool {
-	files := append(resource.Representations(resource.UnitsPath+"/"+unit), resource.DeploymentPath(unit), resource.AttemptPath(unit))
+	files := append(resource.Representations(resource.UnitsPath+"/"+unit), records.DeploymentPath(unit), records.AttemptPath(unit))
 	return slices.ContainsFunc(files, func(file string) bool { return a.BlobID(file) != b.BlobID(file) })
 }
 

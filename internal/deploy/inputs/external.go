@@ -7,7 +7,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -20,7 +20,7 @@ func (c *Comparer) External(u Unit, tree *source.Index) []driver.Part {
 }
 
 // external returns the declaredParts of a Unit, and a part for each file that it copies, has read or enumerates.
-func (c *Comparer) external(analysis driver.Analysis, u Unit, reads resource.Reads, tree *source.Index) []driver.Part {
+func (c *Comparer) external(analysis driver.Analysis, u Unit, reads records.Reads, tree *source.Index) []driver.Part {
 	parts := declaredParts(analysis, u, tree)
 	files := tree.FilesRead(reads, c.isDocument)
 	parts = append(parts, enumeratedParts(reads, files, tree)...)

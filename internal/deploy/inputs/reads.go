@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -37,7 +38,7 @@ func (c *Comparer) PromotingFrom(environment string, state *observed.State) *Com
 
 // readsOf returns the recorded reads of a Unit. A spec that names no single Unit, such as that of a template, gets the reads of all Units
 // that it may stand for.
-func (c *Comparer) readsOf(u Unit) resource.Reads {
+func (c *Comparer) readsOf(u Unit) records.Reads {
 	if u.Source.SelectsNoFiles() {
 		return nil
 	}
@@ -56,8 +57,8 @@ func (c *Comparer) readsOf(u Unit) resource.Reads {
 }
 
 // similarReads joins the reads of the Units that have the kind and directory of u, and its local name if it has one. A state may be nil.
-func (c *Comparer) similarReads(u Unit, states ...*observed.State) resource.Reads {
-	all := resource.Reads{}
+func (c *Comparer) similarReads(u Unit, states ...*observed.State) records.Reads {
+	all := records.Reads{}
 	for _, state := range states {
 		if state == nil {
 			continue
@@ -80,7 +81,7 @@ func (u Unit) describes(other *observed.Unit) bool {
 }
 
 // recordedReads returns the reads of a desired Unit, or nil if no run has recorded any.
-func recordedReads(state *observed.State, name string) resource.Reads {
+func recordedReads(state *observed.State, name string) records.Reads {
 	receipt, _ := state.LastReceipt(name) // the Unit's status reports an invalid one
 	if receipt == nil {
 		return nil
@@ -90,7 +91,7 @@ func recordedReads(state *observed.State, name string) resource.Reads {
 
 // enumeratedParts returns a part for each file that the globs of a record match, of which only its existence counts. It leaves out the
 // files of the sorted list read, whose content counts too.
-func enumeratedParts(reads resource.Reads, read []string, tree *source.Index) (parts []driver.Part) {
+func enumeratedParts(reads records.Reads, read []string, tree *source.Index) (parts []driver.Part) {
 	var matches []string
 	for _, glob := range source.GlobsRead(reads) {
 		matches = append(matches, driver.FileRead{Pattern: glob}.Matches(tree.FileSystem())...)
@@ -109,7 +110,7 @@ func enumeratedParts(reads resource.Reads, read []string, tree *source.Index) (p
 }
 
 // soughtReads is driver.Analysis.SoughtInputs for a record, which does not name the files of its globs and of a whole directory.
-func soughtReads(reads resource.Reads) []string {
+func soughtReads(reads records.Reads) []string {
 	if source.WholeRead(reads) != "" {
 		return []string{"."}
 	}

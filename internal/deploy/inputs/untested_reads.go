@@ -1,7 +1,7 @@
 package inputs
 
 import (
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -30,7 +30,7 @@ func HasReads(state *observed.State) bool {
 }
 
 // countedReads is recordedReads without the reads that do not count.
-func (t readsTest) countedReads(state *observed.State, name string) resource.Reads {
+func (t readsTest) countedReads(state *observed.State, name string) records.Reads {
 	reads := recordedReads(state, name)
 	if len(reads) == 0 || state != t.target || t.source == nil {
 		return reads

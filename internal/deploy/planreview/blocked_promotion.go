@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -30,7 +30,7 @@ func AwaitsReview(view *environment.View, unit string) bool {
 	if u == nil || attempt == nil || attempt.BlockedPromotion == "" {
 		return false
 	}
-	sameOperation := (u.Metadata.Deletion != nil) == (attempt.Operation == resource.AttemptTeardown)
+	sameOperation := (u.Metadata.Deletion != nil) == (attempt.Operation == records.AttemptTeardown)
 	return sameOperation && attempt.BlockedPromotion == PromotionOf(view, unit)
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
@@ -53,7 +54,7 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 // no change, restamp may record the Receipt without the driver.
 func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 	e := w.executor
-	t.journal = w.newJournal(t, resource.AttemptApply)
+	t.journal = w.newJournal(t, records.AttemptApply)
 	held, result, ok := e.lock(ctx, t)
 	if !ok {
 		return result
@@ -106,7 +107,7 @@ func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, eviden
 }
 
 // newJournal returns the journal of a task. With the operation "", it refuses to let the driver change anything.
-func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal.Journal {
+func (w *Session) newJournal(t Task, operation records.AttemptOperation) *journal.Journal {
 	e := w.executor
 	j := &journal.Journal{Environments: e.Environments, Masker: e.Masker, Emit: e.Emit, Now: e.Now, RunURL: e.Controller.WorkflowURL,
 		Scope: w.scope, Unit: t.Unit, Revision: t.revision(), Reapply: t.Reapply, Generations: t.inputs.generations, Operation: operation,

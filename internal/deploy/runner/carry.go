@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -94,7 +95,7 @@ func (w *Session) PublishCarried(ctx context.Context, base *environment.View, de
 
 // rewritten reports whether a record of the Unit, or a file that its Receipt edits, differs between two observed commits.
 func (c CarriedReceipt) rewritten(then, now *gitstate.Snapshot) bool {
-	paths := append(resource.Representations(resource.UnitsPath+"/"+c.Unit), resource.AttemptPath(c.Unit), resource.DeploymentPath(c.Unit))
+	paths := append(resource.Representations(resource.UnitsPath+"/"+c.Unit), records.AttemptPath(c.Unit), records.DeploymentPath(c.Unit))
 	for _, edit := range c.Change.Edits {
 		paths = append(paths, edit.Path)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -13,17 +14,17 @@ import (
 //
 // A tool's result can depend on these properties, and an upgrade alone must deploy nothing. So a deployed Unit keeps its recorded version
 // until the Unit changes. Drift checks, repairs and teardowns thus see the same checkout as the deployment did.
-func (e *Executor) checkoutVersion(ctx context.Context, t Task) resource.CheckoutVersion {
+func (e *Executor) checkoutVersion(ctx context.Context, t Task) records.CheckoutVersion {
 	if !e.hasVersionedCheckout(t.Unit.Unit) {
-		return resource.FirstCheckout
+		return records.FirstCheckout
 	}
 	if t.receipt == nil {
-		return resource.CurrentCheckout
+		return records.CurrentCheckout
 	}
-	if recorded := t.receipt.Deployment.CheckoutVersion; recorded < resource.CurrentCheckout && !e.deploysChange(ctx, t) {
+	if recorded := t.receipt.Deployment.CheckoutVersion; recorded < records.CurrentCheckout && !e.deploysChange(ctx, t) {
 		return recorded
 	}
-	return resource.CurrentCheckout
+	return records.CurrentCheckout
 }
 
 // hasVersionedCheckout reports whether the checkout version affects a Unit's files. It does not for a build context or with

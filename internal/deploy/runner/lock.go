@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
@@ -18,9 +19,9 @@ import (
 
 // A lock is a Unit's effect lease or, in a Project without leases, its lock on this machine.
 type lock struct {
-	lease *resource.EffectLease // nil without leases
+	lease *records.EffectLease // nil without leases
 	// kept is set in place of lease if the task runs under the lease of a state recovery; see lockForOperator.
-	kept *resource.EffectLease
+	kept *records.EffectLease
 	// release removes the lease, and is sent with the push that ends the task if possible. It is nil without leases.
 	release *gitstate.Extra
 	// journal is set if the task's attempt record may have been pushed with the lease.
@@ -166,7 +167,7 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (unitLock *lock, wai
 }
 
 // acquireLease takes the Unit's lease at the task's desired revision. attempt may be nil.
-func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.Extra) (*resource.EffectLease, error) {
+func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.Extra) (*records.EffectLease, error) {
 	desired := t.view.Desired
 	snapshot, err := lease.SnapshotOf(desired, t.Unit.Name)
 	if err != nil {
@@ -180,7 +181,7 @@ func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.E
 		Unit: t.Unit.Name, UID: t.Unit.Metadata.UID, DesiredRevision: t.revision(), Snapshot: snapshot,
 		Resume: t.evidence != nil, Extra: attempt,
 		// Another run's lease is taken over if its work is recorded as finished, or if all processes of that run have stopped.
-		Ended: func(held *resource.EffectLease) (bool, error) {
+		Ended: func(held *records.EffectLease) (bool, error) {
 			ended, err := e.Leases.EffectEnded(ctx, desired, receipt, held)
 			if err != nil || ended {
 				return ended, err

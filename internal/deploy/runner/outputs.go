@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
@@ -167,7 +168,7 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 	}
 	defer removeTempDir(temp)
 	ctx, files, err := w.checkouts.Open(ctx, checkout.Call{Kind: producer.Unit.Kind, Spec: producer.Unit.Spec, Source: src, TempDir: temp,
-		Version: resource.CurrentCheckout})
+		Version: records.CurrentCheckout})
 	if err != nil {
 		return nil, fmt.Errorf("check out its source: %w", err)
 	}

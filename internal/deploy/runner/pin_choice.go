@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -68,10 +68,10 @@ func (t Task) recordsVersions() bool {
 }
 
 // unfinishedChange returns the last run that began a change and has not succeeded, or the zero value.
-func (t Task) unfinishedChange() resource.AttemptedChange {
+func (t Task) unfinishedChange() records.AttemptedChange {
 	attempt, _ := t.view.State.Attempt(t.Unit.Name) // the Unit's status reports an unreadable record
 	if !attempt.Invalidates() || attempt.LastChange == nil {
-		return resource.AttemptedChange{}
+		return records.AttemptedChange{}
 	}
 	return *attempt.LastChange
 }

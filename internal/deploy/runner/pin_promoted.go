@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	unitinputs "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -240,6 +241,6 @@ func (u *promotedUnit) upstreamPins(ctx context.Context) (pinChoice, error) {
 	return choice, nil
 }
 
-func (u *promotedUnit) choiceOf(v resource.Versions) pinChoice {
+func (u *promotedUnit) choiceOf(v records.Versions) pinChoice {
 	return pinChoice{Pins: driver.Pins{Versions: v}, origin: report.Textf("`%s`", u.last.Promotion.Environment)}
 }

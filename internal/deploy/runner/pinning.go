@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -115,7 +115,7 @@ func describeMissed(modules []driver.ModuleDifference) (texts []string) {
 }
 
 // shortVersion returns the number of a version, or else its abbreviated commit or digest.
-func shortVersion(m resource.ModuleVersion) string {
+func shortVersion(m records.ModuleVersion) string {
 	hex, isDigest := strings.CutPrefix(m.Version, "sha256:")
 	switch {
 	case m.Commit != "":

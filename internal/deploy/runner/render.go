@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -89,7 +90,7 @@ func (r *Renderer) render(ctx context.Context, request desired.Rendering) (drive
 	}
 	if src := request.Source; src != nil {
 		_, files, err := r.sources.Open(ctx, checkout.Call{Kind: request.Kind, Spec: request.Spec, Source: src, TempDir: temp,
-			Version: resource.CurrentCheckout,
+			Version: records.CurrentCheckout,
 			Warn:    func(x *report.Explanation) { e.Emit(x.UnitProblem(report.Warning, request.Unit)) }})
 		if err != nil {
 			return driver.Payload{}, fmt.Errorf("check out its source: %w", err)

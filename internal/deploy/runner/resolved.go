@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -25,7 +26,7 @@ type receiptVersions struct {
 	ComputedSources bool `json:"computedSources,omitzero"`
 }
 
-func newReceiptVersions(tool string, v resource.Versions) receiptVersions {
+func newReceiptVersions(tool string, v records.Versions) receiptVersions {
 	r := receiptVersions{Tool: tool, Providers: v.Providers}
 	for path, m := range v.Modules {
 		r.Modules = withEntry(r.Modules, path, m.Version)
@@ -56,7 +57,7 @@ func (r receiptVersions) hasDependencies() bool { return len(r.Providers)+len(r.
 type recordedRun struct {
 	receipt *resource.Receipt
 	// recorded are the versions in its deployment record. Older releases wrote none.
-	recorded resource.Versions
+	recorded records.Versions
 }
 
 // runAt returns a Unit's last run at a commit of an observed branch, or nil.
@@ -79,12 +80,12 @@ func (r recordedRun) sourceRevision() string {
 
 // versions returns those of the deployment record, or else those of the Receipt. A Receipt does not say which call a module is for, so its
 // modules count only if sameCalls promises that the next run has the same ones.
-func (r recordedRun) versions(sameCalls bool) resource.Versions {
+func (r recordedRun) versions(sameCalls bool) records.Versions {
 	if !r.recorded.Empty() {
 		return r.recorded
 	}
 	resolved := resolvedIn(r.receipt)
-	v := resource.Versions{Providers: resolved.Providers}
+	v := records.Versions{Providers: resolved.Providers}
 	if !sameCalls {
 		return v
 	}
@@ -93,7 +94,7 @@ func (r recordedRun) versions(sameCalls bool) resource.Versions {
 		commits[resolved.Modules[path]] = max(commit, commits[resolved.Modules[path]])
 	}
 	for path, version := range resolved.Modules {
-		v.Modules = withEntry(v.Modules, path, resource.ModuleVersion{Version: version, Commit: cmp.Or(resolved.Commits[path], commits[version])})
+		v.Modules = withEntry(v.Modules, path, records.ModuleVersion{Version: version, Commit: cmp.Or(resolved.Commits[path], commits[version])})
 	}
 	return v
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -69,7 +70,7 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses dri
 }
 
 // changedFiles returns the input files that differ between two specs, with their new versions. It returns nil if there are none.
-func (w *Session) changedFiles(ctx context.Context, deployed, next *document.Node, reads resource.Reads) (*document.Node, error) {
+func (w *Session) changedFiles(ctx context.Context, deployed, next *document.Node, reads records.Reads) (*document.Node, error) {
 	after, err := w.inputFiles(ctx, next, reads)
 	if err != nil {
 		return nil, err
@@ -98,7 +99,7 @@ func (w *Session) changedFiles(ctx context.Context, deployed, next *document.Nod
 // inputFiles returns the versions of a spec's input files by their paths in the repository, and its directory as ".". They include the
 // targets of its links, and the files that its runs have read. gitopsctr's own documents are left out, because their fields are compared
 // one by one.
-func (w *Session) inputFiles(ctx context.Context, spec *document.Node, reads resource.Reads) (map[string]string, error) {
+func (w *Session) inputFiles(ctx context.Context, spec *document.Node, reads records.Reads) (map[string]string, error) {
 	src := document.As[*resource.Source](spec.Get("source"))
 	if src == nil {
 		return map[string]string{}, nil

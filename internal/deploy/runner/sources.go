@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
@@ -26,7 +27,7 @@ func (w *Session) followsReads(t Task) bool {
 }
 
 // recordedReads returns the reads of the Unit's deployment record.
-func (t Task) recordedReads() resource.Reads {
+func (t Task) recordedReads() records.Reads {
 	if t.receipt == nil {
 		return nil
 	}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/unsavedstate"
@@ -59,7 +59,7 @@ func (r StateRecovery) Unlock(ctx context.Context, id string) (result report.Uni
 
 // Push stores the unsaved state that a kept lease of the Unit has recorded, and then releases that lease. After any failure, the Unit
 // stays blocked.
-func (r StateRecovery) Push(ctx context.Context, kept *resource.EffectLease) report.UnitResult {
+func (r StateRecovery) Push(ctx context.Context, kept *records.EffectLease) report.UnitResult {
 	e, s := r.session.executor, r.session.scope
 	facts := leases.Facts(s.Environment, kept)
 	state, err := PushableState(kept)
@@ -91,7 +91,7 @@ func (r StateRecovery) Push(ctx context.Context, kept *resource.EffectLease) rep
 }
 
 // PushableState returns the unsaved state that Push looks for, or the reason why it refuses a kept lease.
-func PushableState(kept *resource.EffectLease) (driver.UnsavedState, error) {
+func PushableState(kept *records.EffectLease) (driver.UnsavedState, error) {
 	state, recorded := lease.UnsavedState(kept)
 	if !recorded {
 		return state, errors.New("the failed run recorded no digest, so an administrator must store its state")
@@ -100,7 +100,7 @@ func PushableState(kept *resource.EffectLease) (driver.UnsavedState, error) {
 }
 
 // mayStillUpload reports whether the run that has kept a lease is known to be active, so that its artifact may yet appear.
-func (r StateRecovery) mayStillUpload(ctx context.Context, kept *resource.EffectLease) bool {
+func (r StateRecovery) mayStillUpload(ctx context.Context, kept *records.EffectLease) bool {
 	held := *kept
 	held.Owner, _, _ = lease.Kept(kept)
 	holder, _ := r.session.executor.Leases.HolderOf(ctx, &held)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
@@ -65,13 +66,13 @@ type Task struct {
 	isNew  bool
 	inputs inputs
 	// checkout is the version of the checkout that the driver gets.
-	checkout resource.CheckoutVersion
+	checkout records.CheckoutVersion
 	// promotion is the Unit's last promotion if the run's options require reviewed plans, and "" otherwise.
 	promotion string
 	// awaitsReview is set if such a run has blocked the Unit's pending work.
 	awaitsReview bool
 	// evidence is set if the teardown has already finished.
-	evidence *resource.TeardownEvidence
+	evidence *records.TeardownEvidence
 	// journal is set while the task may change the Unit.
 	journal *journal.Journal
 	// place is set if the task runs in a Pool.
@@ -105,9 +106,9 @@ type Preview struct {
 // changes while it runs: the producers of other environments are added to it later.
 type inputs struct {
 	// generations count the changes of those outputs of the producers that their Receipts do not record.
-	generations resource.Generations
+	generations records.Generations
 	// producers are the versions of the producers' deployments.
-	producers resource.Generations
+	producers records.Generations
 	// images are the images that the document pins.
 	images []observed.ImagePin
 	// connectedImages are the images that the Unit has from Artifacts.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
@@ -42,7 +43,7 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 		return refused
 	}
 	var details *document.Node
-	t.journal = w.newJournal(t, resource.AttemptTeardown)
+	t.journal = w.newJournal(t, records.AttemptTeardown)
 	if t.evidence == nil {
 		ctx := driver.WithInheritedLock(ctx, held.file)
 		var driverErr error
@@ -135,7 +136,7 @@ func (e *Executor) finishTeardown(ctx context.Context, t Task, details *document
 	s := t.view.Scope
 	evidence := t.evidence
 	if evidence == nil {
-		evidence = &resource.TeardownEvidence{
+		evidence = &records.TeardownEvidence{
 			Name: t.Unit.Metadata.Name, QualifiedName: t.Unit.Name, UID: t.Unit.Metadata.UID,
 			DeletionGeneration: t.Unit.Metadata.Deletion.Generation,
 			DesiredRevision:    t.revision(), EffectLeaseRef: s.LeaseRef(), Details: details,
@@ -149,7 +150,7 @@ func (e *Executor) finishTeardown(ctx context.Context, t Task, details *document
 
 // RecordTeardown publishes teardown evidence and removes the Receipt, artifacts and attempt record in the same commit, also
 // those under the Unit's earlier names.
-func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evidence *resource.TeardownEvidence, predecessors []string) error {
+func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evidence *records.TeardownEvidence, predecessors []string) error {
 	data, err := evidence.Encode()
 	if err != nil {
 		return err
@@ -171,7 +172,7 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 
 // finalize replaces a destroyed Unit with its tombstone. It needs no gate, because the deletion mark was reviewed.
 func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observed.Unit, leaseRef string) error {
-	tombstone := &resource.Tombstone{
+	tombstone := &records.Tombstone{
 		GVK: u.GVK(), Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: u.Metadata.Deletion.Generation,
 		EffectLeaseRef: leaseRef,
 	}

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
@@ -58,7 +58,7 @@ func (e *Executor) withdrawAttempt(ctx context.Context, unitLock *lock) {
 }
 
 // releaseLease releases a lease. A failure is only a warning, because the driver's outcome stands.
-func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *resource.EffectLease) {
+func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *records.EffectLease) {
 	if l == nil {
 		return
 	}

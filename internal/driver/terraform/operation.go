@@ -3,7 +3,7 @@ package terraform
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
@@ -76,7 +76,7 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	switch {
 	case s.spec.Terraform.Terragrunt != nil: // get_repo_root() of newer versions ignores core.worktree
 		err = u.Checkout.WithGit(ctx, driver.GitInRoot, func() error { return s.throughTerragrunt(ctx, op, run) })
-	case u.Checkout.Version == resource.FirstCheckout:
+	case u.Checkout.Version == records.FirstCheckout:
 		err = s.directly(ctx, run)
 	default:
 		err = u.Checkout.WithGit(ctx, driver.GitInParent, func() error { return s.directly(ctx, run) })

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
@@ -35,7 +35,7 @@ type pinning struct {
 
 // An exchange is the attempt to replace a module with its pinned version.
 type exchange struct {
-	pinned, newest resource.ModuleVersion
+	pinned, newest records.ModuleVersion
 	// failure is the reason why the newest version stays, or "".
 	failure string
 }
@@ -104,7 +104,7 @@ func (p *pinning) replaced(path string) bool {
 }
 
 // pinOf returns the pin of an installed module. A pin that does not say which call it is for holds only if the callers have theirs.
-func (p *pinning) pinOf(path string, m remoteModule) (resource.ModuleVersion, bool) {
+func (p *pinning) pinOf(path string, m remoteModule) (records.ModuleVersion, bool) {
 	pin, found := p.pins.Module(path, m.Call)
 	for caller, e := range p.exchanges {
 		if pin.Call == "" && e.failure != "" && isCaller(caller, path) {
@@ -116,13 +116,13 @@ func (p *pinning) pinOf(path string, m remoteModule) (resource.ModuleVersion, bo
 
 // isSameModule compares an installed module with its pin. One commit can have several digests, because that of a root module leaves out
 // the files that Terragrunt adds for a unit.
-func isSameModule(m, pin resource.ModuleVersion) bool {
+func isSameModule(m, pin records.ModuleVersion) bool {
 	return m.Version == pin.Version || (pin.Commit != "" && m.Commit == pin.Commit)
 }
 
 // resolve describes what init has installed. It reads the modules again, because init is free to replace them.
 func (p *pinning) resolve() driver.Resolved {
-	r := driver.Resolved{Versions: resource.Versions{Providers: p.cli.lockedProviders()}}
+	r := driver.Resolved{Versions: records.Versions{Providers: p.cli.lockedProviders()}}
 	modules, err := p.installed()
 	if err != nil {
 		p.cli.note("The versions of the modules are not recorded: " + err.Error())
@@ -134,7 +134,7 @@ func (p *pinning) resolve() driver.Resolved {
 		return r
 	}
 	if len(modules) > 0 {
-		r.Modules = map[string]resource.ModuleVersion{}
+		r.Modules = map[string]records.ModuleVersion{}
 	}
 	for _, path := range slices.Sorted(maps.Keys(modules)) {
 		m, e := modules[path], p.exchanges[path]
@@ -173,7 +173,7 @@ func (s *session) reportRemoteRun() error {
 	if len(last.Older) == 0 {
 		return nil
 	}
-	remote := driver.Resolved{Versions: resource.Versions{Providers: last.Providers, Modules: maps.Clone(last.Modules)}, Missed: slices.Clone(last.Missed)}
+	remote := driver.Resolved{Versions: records.Versions{Providers: last.Providers, Modules: maps.Clone(last.Modules)}, Missed: slices.Clone(last.Missed)}
 	for _, d := range last.Older {
 		d.Cause = "a remote run installs its own modules"
 		remote.Modules[d.Path] = d.Newest

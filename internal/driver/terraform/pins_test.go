@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
@@ -65,7 +65,7 @@ type pinnedPlan struct {
 	err     error
 }
 
-func planWithPins(t *testing.T, d *terraform.Driver, u driver.Unit, pins resource.Versions) (p pinnedPlan) {
+func planWithPins(t *testing.T, d *terraform.Driver, u driver.Unit, pins records.Versions) (p pinnedPlan) {
 	u.Pins = func() (driver.Pins, error) { return driver.Pins{Versions: pins}, nil }
 	u.OnResolved = func(r driver.Resolved) error {
 		p.Resolved = r
@@ -119,13 +119,13 @@ func TestPinnedModules(t *testing.T) {
 	withTools(t, allToolsIfFull(t, openTofu, currentTerraform), func(t *testing.T, tool string) {
 		server, repository := newModuleServer(t), newModuleRepository(t)
 		d := driverWithSettings(t, tool, server.settings(), "TF_CLI_ARGS_init=-upgrade")
-		plan := func(constraint string, pins resource.Versions) pinnedPlan {
+		plan := func(constraint string, pins records.Versions) pinnedPlan {
 			calls := registryCall("listed", "server", constraint) + repository.call("first") + repository.call("second") +
 				fmt.Sprintf("module \"archive\" { source = %q }\n", server.URL+"/module.zip")
 			return planWithPins(t, d, rootCalling(t, calls, "listed", "first", "second", "archive").with(releaseSpec), pins)
 		}
 		const fromGit = "one in .terraform/modules/first/server, one in .terraform/modules/second/server"
-		tested := plan(`"~> 5.0"`, resource.Versions{})
+		tested := plan(`"~> 5.0"`, records.Versions{})
 		tested.expect(t, "5.0.0+5.0.0, "+fromGit+", 5.0.0", "", "")
 
 		server.minor.Add(1)
@@ -153,28 +153,28 @@ func TestConstraintFromAVariableOverrulesItsPin(t *testing.T) {
 	server := newModuleServer(t)
 	server.minor.Add(1)
 	d := driverWithSettings(t, currentTerraform.path(t), server.settings())
-	plan := func(version string, pins resource.Versions) pinnedPlan {
+	plan := func(version string, pins records.Versions) pinnedPlan {
 		f := rootCalling(t, "variable \"pin\" {\ntype = string\nconst = true\n}\n"+registryCall("disk", "disk", "var.pin"), "disk")
 		return planWithPins(t, d, f.with("{backend: BACKEND, observeOutputs: [release], variables: {pin: "+version+"}}"), pins)
 	}
-	plan("5.0.0", plan("5.1.0", resource.Versions{}).Versions).expect(t, "5.0.0", "", "")
+	plan("5.0.0", plan("5.1.0", records.Versions{}).Versions).expect(t, "5.0.0", "", "")
 }
 
 func TestPinnedSourceOfTerragrunt(t *testing.T) {
 	t.Parallel()
 	hosttest.Long(t)
 	repository := newModuleRepository(t)
-	plan := func(pins resource.Versions) pinnedPlan {
+	plan := func(pins records.Versions) pinnedPlan {
 		f := newTerragruntFixture(t, fmt.Sprintf("terraform { source = %q }\ninputs = { size = 1 }", repository.source()))
 		if err := os.Rename(filepath.Join(f.Module, "main.tf"), filepath.Join(f.Module, "own.tf")); err != nil {
 			t.Fatal(err)
 		}
 		return planWithPins(t, newDriver(t, nil), f.with("{backend: {}, observeOutputs: [release], terragrunt: {}}"), pins)
 	}
-	tested := plan(resource.Versions{})
+	tested := plan(records.Versions{})
 	root := tested.Modules[driver.RootModule]
 	root.Version = "sha256:of-a-unit-that-adds-other-files"
-	plan(resource.Versions{Modules: map[string]resource.ModuleVersion{driver.RootModule: root}}).expect(t, "one in .", "", "")
+	plan(records.Versions{Modules: map[string]records.ModuleVersion{driver.RootModule: root}}).expect(t, "one in .", "", "")
 	repository.commit("two", `variable "required" {}`)
 	pinned := plan(tested.Versions)
 	pinned.expect(t, "one in .", driver.RootModule, "")
@@ -189,7 +189,7 @@ func TestInitThatDropsThePins(t *testing.T) {
 	hosttest.Long(t)
 	repository := newModuleRepository(t)
 	unit := func() driver.Unit { return rootCalling(t, repository.call("m"), "m").with(releaseSpec) }
-	tested := planWithPins(t, newDriver(t, nil), unit(), resource.Versions{})
+	tested := planWithPins(t, newDriver(t, nil), unit(), records.Versions{})
 	repository.commit("two", sizeVariable+"\n"+`resource "terraform_data" "a" {}`)
 	for name, init := range map[string]string{
 		"it downloads them again": `rm -r .terraform/modules; "$tool" "$@"`,
@@ -227,7 +227,7 @@ func TestRemoteRunMissesItsPins(t *testing.T) {
 		fmt.Sprintf("terraform {\ncloud {\nhostname = %q\norganization = \"acme\"\nworkspaces { name = \"app\" }\n}\n}\n", host)})
 	settings := fmt.Sprintf("host %q {\nservices = { \"tfe.v2\" = %q }\n}\ncredentials %[1]q { token = \"test\" }\n", host, server.URL+"/api/v2/")
 	d := driverWithSettings(t, hosttest.Tool(t, "terraform"), settings+modules.settings())
-	pins := resource.Versions{Modules: map[string]resource.ModuleVersion{"disk": {Version: "5.0.0"}}}
+	pins := records.Versions{Modules: map[string]records.ModuleVersion{"disk": {Version: "5.0.0"}}}
 	p := planWithPins(t, d, f.with("{backend: {}, observeOutputs: []}"), pins)
 	p.expect(t, "", "", "disk")
 	if got := p.Modules["disk"].Version; got != "5.1.0" {
@@ -262,7 +262,7 @@ func TestPinnedProviders(t *testing.T) {
 			if tt.locked != "" {
 				files[".terraform.lock.hcl"] = fmt.Sprintf("provider %q { version = %q }", address, tt.locked)
 			}
-			var pins resource.Versions
+			var pins records.Versions
 			if tt.pin != "" {
 				pins.Providers = map[string]string{address: tt.pin, "providers.example.test/acme/unused": "1.0.0"}
 			}

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
@@ -20,7 +20,7 @@ import (
 
 // A remoteModule is a downloaded module in the working directory.
 type remoteModule struct {
-	resource.ModuleVersion
+	records.ModuleVersion
 	// source is the address in its call, and constraint the argument version.
 	source, constraint string
 	fromRegistry       bool
@@ -44,7 +44,7 @@ func (c *cli) remoteModules(download *terragrunt.Download) (map[string]remoteMod
 	modules := map[string]remoteModule{}
 	for path, version := range versions {
 		entry := listed[path]
-		m := remoteModule{ModuleVersion: resource.ModuleVersion{Version: version}, source: entry.Source, fromRegistry: entry.Version != ""}
+		m := remoteModule{ModuleVersion: records.ModuleVersion{Version: version}, source: entry.Source, fromRegistry: entry.Version != ""}
 		switch caller := entry.CallerKey(); {
 		case path == driver.RootModule:
 			m.source, m.Commit = download.Source, checkedOut(download.Top(c.dir))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -25,7 +26,7 @@ import (
 // deployed.
 //
 // With `gate-covers: chain`, the first merge approves all levels. The first candidate includes an approval record
-// (resource.Approval), which names the commits of its documents and Receipts. Later runs build the other levels from those
+// (records.Approval), which names the commits of its documents and Receipts. Later runs build the other levels from those
 // documents and publish them without review. The record itself is untrusted: package changegate replays the merged candidate to
 // verify it, and CheckCovered verifies that no Unit has changed since.
 
@@ -40,7 +41,7 @@ func GateCoverings() []string { return []string{CoversStep, CoversChain} }
 
 // A Chain is a change in progress that one merge approved as a whole.
 type Chain struct {
-	Approval *resource.Approval
+	Approval *records.Approval
 	// Blob is the ID of the approval record.
 	Blob string
 	// Merge is the commit that added the record to the desired branch. Before is its parent, or nil.
@@ -71,7 +72,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 	case waits && a.chain != nil:
 		return nil // the record is kept
 	case waits && a.mayStartChain(view):
-		approval := &resource.Approval{SourceRevision: a.Documents().Revision, ObservedRevision: view.Observed.Revision(),
+		approval := &records.Approval{SourceRevision: a.Documents().Revision, ObservedRevision: view.Observed.Revision(),
 			Partition: a.Builder.Request.Partition, Levels: levelsOf(a.Documents(), c)}
 		if len(a.Builder.Request.Files) > 0 {
 			approval.Files = slices.Sorted(slices.Values(a.Documents().Files()))
@@ -188,7 +189,7 @@ func (c *Chain) LevelText(units []string) string {
 
 // Status returns a note that says how many levels are published. blocks lists the Units that still wait; the lowest level
 // among them is the first unfinished one.
-func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
+func (c *Chain) Status(blocks records.TransitionBlocks) report.Note {
 	levels := len(c.Approval.Levels)
 	done := levels
 	var waiting []string

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -41,7 +42,7 @@ func (op *Operation) recordedChain(ctx context.Context, view *environment.View) 
 	if err != nil {
 		return nil, err
 	}
-	approval, err := resource.DecodeApproval(resource.ApprovalPath, data)
+	approval, err := records.DecodeApproval(resource.ApprovalPath, data)
 	if err != nil {
 		return nil, apply.Uncovered("%s", err)
 	}
@@ -166,7 +167,7 @@ func (op *Operation) ChainApplier(ctx context.Context, s *environment.Scope, c *
 }
 
 // approvedRequest returns the request for the documents of an approval.
-func (op *Operation) approvedRequest(target environment.Target, approval *resource.Approval) apply.Request {
+func (op *Operation) approvedRequest(target environment.Target, approval *records.Approval) apply.Request {
 	return apply.Request{Target: target, SourceRevision: approval.SourceRevision, Partition: approval.Partition,
 		Files: op.absolute(approval.Files), Authored: len(approval.Files) == 0, GateCovers: apply.CoversChain}
 }

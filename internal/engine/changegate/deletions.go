@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
@@ -19,7 +20,7 @@ type changedResource struct {
 	// removed is set if the candidate removes the file, and marked if the candidate's version has a deletion mark.
 	removed, marked bool
 	// opaque is set if the file is an opaque cleanup root, which wraps a Unit that could not be read.
-	opaque *resource.OpaqueRoot
+	opaque *records.OpaqueRoot
 }
 
 // eachResource replays an operation on one changed resource at a time. If a replay reproduces the candidate, it returns what
@@ -54,7 +55,7 @@ func (r *replay) eachResource(ctx context.Context, what string,
 // changes.
 func (r *replay) changedResources() ([]changedResource, error) {
 	var out []changedResource
-	add := func(kind, name, uid, path string, opaque *resource.OpaqueRoot) {
+	add := func(kind, name, uid, path string, opaque *records.OpaqueRoot) {
 		if blob := r.head.BlobID(path); blob != r.view.Desired.BlobID(path) {
 			out = append(out, changedResource{deletion.Request{Kind: kind, Name: name, UID: uid}, path, blob == "", r.isMarked(path), opaque})
 		}
@@ -76,7 +77,7 @@ func (r *replay) changedResources() ([]changedResource, error) {
 		if !ok || r.head.BlobID(f.Path) == f.Blob {
 			continue
 		}
-		root, err := document.Read(r.view.Desired, f.Path, resource.DecodeOpaqueRoot)
+		root, err := document.Read(r.view.Desired, f.Path, records.DecodeOpaqueRoot)
 		if err != nil {
 			return nil, err
 		}

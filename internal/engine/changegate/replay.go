@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -40,7 +41,7 @@ type replay struct {
 	// why collects the errors of failed attempts for the final message.
 	why []string
 	// approval is the candidate's approval record, if any.
-	approval *resource.Approval
+	approval *records.Approval
 	// keys caches the search for documents across source commits.
 	keys keyCache
 	// directories have the documents that reproduce the candidate, if they had to be searched for.
@@ -82,12 +83,12 @@ func (op *Operation) replay(ctx context.Context, head, base *gitstate.Snapshot, 
 // recordedEvidence returns a candidate's new approval record and the observed commit that the record names. Without a
 // new record it returns nil and the present observed commit.
 func (op *Operation) recordedEvidence(ctx context.Context, head, base,
-	present *gitstate.Snapshot) (*resource.Approval, *gitstate.Snapshot, error) {
+	present *gitstate.Snapshot) (*records.Approval, *gitstate.Snapshot, error) {
 	blob := head.BlobID(resource.ApprovalPath)
 	if blob == "" || blob == base.BlobID(resource.ApprovalPath) {
 		return nil, present, nil
 	}
-	approval, err := document.Read(head, resource.ApprovalPath, resource.DecodeApproval)
+	approval, err := document.Read(head, resource.ApprovalPath, records.DecodeApproval)
 	if err != nil || approval.ObservedRevision == "" {
 		return approval, nil, err
 	}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -114,7 +114,7 @@ func (l *loop) converge(ctx context.Context) (err error) {
 
 // confirmRun previews the run and asks for confirmation before anything changes. It returns the leases that earlier runs
 // failed to release although their work is finished.
-func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLease, err error) {
+func (l *loop) confirmRun(ctx context.Context) (abandoned []*records.EffectLease, err error) {
 	l.source.view, err = l.confirm.Settle(ctx, l.view(), func(view *environment.View) (err error) {
 		l.source.view = view
 		abandoned, err = l.confirmView(ctx)
@@ -124,7 +124,7 @@ func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLeas
 }
 
 // confirmView is confirmRun for the present view.
-func (l *loop) confirmView(ctx context.Context) (abandoned []*resource.EffectLease, err error) {
+func (l *loop) confirmView(ctx context.Context) (abandoned []*records.EffectLease, err error) {
 	p, err := l.source.preview(ctx)
 	if err != nil {
 		return nil, err

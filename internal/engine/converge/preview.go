@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -102,7 +103,7 @@ func (s *source) previewMode(ctx context.Context) (p preview, err error) {
 }
 
 // actions returns everything that the run may do, in order. abandoned are the leases to release.
-func (p preview) actions(abandoned []*resource.EffectLease, drivers driver.Registry) ([]report.PlannedAction, error) {
+func (p preview) actions(abandoned []*records.EffectLease, drivers driver.Registry) ([]report.PlannedAction, error) {
 	destroys, err := p.destroys(drivers)
 	if err != nil {
 		return nil, err

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -108,5 +108,5 @@ func hasFailed(state *observed.State, name string) bool {
 	}
 	status, _ := owner.Status(unit) // the Unit's own runs report unreadable records
 	attempt, _ := owner.Attempt(unit)
-	return status.Condition == observed.Ready && attempt != nil && attempt.Outcome != resource.AttemptStarted
+	return status.Condition == observed.Ready && attempt != nil && attempt.Outcome != records.AttemptStarted
 }

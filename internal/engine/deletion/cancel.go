@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -25,7 +26,7 @@ func (op *Operation) cancelDeletion(ctx context.Context, view *environment.View,
 		if err != nil {
 			return publish.Result{}, nil, err
 		}
-		if attempt.Invalidates() && attempt.Operation == resource.AttemptTeardown {
+		if attempt.Invalidates() && attempt.Operation == records.AttemptTeardown {
 			op.Report.Emit(report.Explain("some resources of this Unit may be destroyed already").Quoting("changed: "+report.FailureOf(attempt).Impact()).
 				Advising("the next deployment creates them again").Hinting("to list them, run `gitopsctr plan -e %s`", view.Environment).
 				UnitProblem(report.Warning, name))

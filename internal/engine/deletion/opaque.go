@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -76,7 +77,7 @@ func (op *Operation) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueReque
 }
 
 // RecoveredEdits returns the edits that restore the Unit of an opaque cleanup root. A Unit that is no longer authored is marked.
-func RecoveredEdits(root *resource.OpaqueRoot, file string, u *resource.Unit, authored bool) ([]gitstate.Edit, error) {
+func RecoveredEdits(root *records.OpaqueRoot, file string, u *resource.Unit, authored bool) ([]gitstate.Edit, error) {
 	metadata := u.Metadata
 	metadata.Deletion = nil
 	u = u.With(metadata)
@@ -89,8 +90,8 @@ func RecoveredEdits(root *resource.OpaqueRoot, file string, u *resource.Unit, au
 }
 
 // ResolvedEdits returns the edits that replace an opaque cleanup root with a tombstone.
-func ResolvedEdits(root *resource.OpaqueRoot, file, unit string) ([]gitstate.Edit, error) {
-	tombstone := &resource.Tombstone{GVK: tombstoneKind(root.Payload), Name: unit, QualifiedName: unit, UID: root.Metadata.UID,
+func ResolvedEdits(root *records.OpaqueRoot, file, unit string) ([]gitstate.Edit, error) {
+	tombstone := &records.Tombstone{GVK: tombstoneKind(root.Payload), Name: unit, QualifiedName: unit, UID: root.Metadata.UID,
 		DeletionGeneration: root.Metadata.Deletion.Generation, Partition: root.Metadata.Partition()}
 	data, err := tombstone.Encode()
 	return []gitstate.Edit{{Path: file, Delete: true}, {Path: tombstone.Path(), Content: data}}, err
@@ -192,7 +193,7 @@ func opaqueChange(view *environment.View, operation publish.Operation, message, 
 }
 
 // opaqueRoot returns an opaque cleanup root and its file.
-func opaqueRoot(view *environment.View, unit, uid string) (*resource.OpaqueRoot, string, error) {
+func opaqueRoot(view *environment.View, unit, uid string) (*records.OpaqueRoot, string, error) {
 	file, err := resource.Representation(resource.CleanupPath+"/"+unit, func(path string) bool { return view.Desired.BlobID(path) != "" })
 	if err != nil {
 		return nil, "", err
@@ -201,7 +202,7 @@ func opaqueRoot(view *environment.View, unit, uid string) (*resource.OpaqueRoot,
 		return nil, "", fmt.Errorf("environment %s has no opaque cleanup root %q on %s; it has %s", view.Environment, unit,
 			view.Refs.Desired, wording.OrNone(view.State.OpaqueRoots()))
 	}
-	root, err := document.Read(view.Desired, file, resource.DecodeOpaqueRoot)
+	root, err := document.Read(view.Desired, file, records.DecodeOpaqueRoot)
 	if err != nil {
 		return nil, "", err
 	}

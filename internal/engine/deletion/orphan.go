@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -55,7 +56,7 @@ func (op *Operation) deleteKeepingResources(ctx context.Context, view *environme
 		return done, nil, err
 	}
 	for _, u := range units {
-		evidence := &resource.TeardownEvidence{
+		evidence := &records.TeardownEvidence{
 			Name: u.Metadata.Name, QualifiedName: u.Name, UID: u.Metadata.UID, DeletionGeneration: finalizer.Generation(u.Metadata),
 			DesiredRevision: desiredRevision, EffectLeaseRef: view.LeaseRef(),
 			Details: document.NewMap(document.NewField("resourcesKept", document.NewBool(true))),

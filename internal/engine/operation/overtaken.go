@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -82,7 +83,7 @@ func (h Heads) Overtaken(earlier Heads, units []string) []string {
 
 // blobs identifies a Unit's deployment and attempt records, its desired document and its Receipt.
 func (h Heads) blobs(unit string) []string {
-	ids := []string{h.Observed.BlobID(resource.DeploymentPath(unit)), h.Observed.BlobID(resource.AttemptPath(unit))}
+	ids := []string{h.Observed.BlobID(records.DeploymentPath(unit)), h.Observed.BlobID(records.AttemptPath(unit))}
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + unit) {
 		ids = append(ids, h.Desired.BlobID(path), h.Observed.BlobID(path))
 	}

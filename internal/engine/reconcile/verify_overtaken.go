@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -52,7 +52,7 @@ func (op *Operation) ranSince(ctx context.Context, view *environment.View, head 
 	}
 	unitOf := map[string]string{} // by the path of a record
 	for _, name := range names {
-		unitOf[resource.AttemptPath(name)] = name
+		unitOf[records.AttemptPath(name)] = name
 		receipt, err := view.State.Receipt(name)
 		if err != nil {
 			return nil, err

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -68,7 +68,7 @@ type Builder struct {
 	producers        []selection.Addition
 	skippedProducers []report.Problem
 	// leases are those of the environment. Only Prepare reads them.
-	leases []*resource.EffectLease
+	leases []*records.EffectLease
 	// replayed is the rollback that Replay builds again, and otherwise nil.
 	replayed *RecordedRollback
 	// regrouped is set in a full rollback if Stacks, templates or Units of Stacks were added or removed since the

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -143,7 +144,7 @@ const leasesDir = ".gitopsctr/effect-leases"
 // keepBlocks writes the transition blocks, which are the stored reasons why Units wait. It drops those of the restored Units
 // and Stacks, so that they run, and keeps the others. kept has the Units that keep their present documents.
 func (b *Builder) keepBlocks(t tree, kept map[string]bool) error {
-	blocks := resource.TransitionBlocks{}
+	blocks := records.TransitionBlocks{}
 	restoresAllStacks := len(b.request.Units) == 0 && !b.regrouped
 	for name, reason := range b.current.Blocks {
 		if stack := resource.StackOf(name); stack != "" && (restoresAllStacks || slices.Contains(b.stacks, stack)) {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -28,7 +29,7 @@ func (c *check) chooseProducers(ctx context.Context) error {
 			return err
 		}
 	}
-	c.verdict.Producers = resource.ExternalReceipts{}
+	c.verdict.Producers = records.ExternalReceipts{}
 	for _, name := range slices.Sorted(maps.Keys(c.own.view.State.External().Producers)) {
 		home, _ := resource.SplitExternal(name)
 		if !slices.ContainsFunc(c.earlier, func(t *target) bool { return t.name == home || len(t.readersOf(name)) > 0 }) {

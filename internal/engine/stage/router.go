@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -23,7 +23,7 @@ type Router struct {
 	Branch string
 	// Open calls use with a Session for an environment. Each Session reads the branches anew, because a job changes them.
 	// It reads the fixed producers of other environments as they were with these Receipts.
-	Open func(ctx context.Context, environment string, fixed resource.ExternalReceipts, use func(Session) error) error
+	Open func(ctx context.Context, environment string, fixed records.ExternalReceipts, use func(Session) error) error
 	// Log receives one line for each environment that is compared.
 	Log func(text string)
 	// Unattended is set for a push or the schedule. Found then receives the unfinished promotions that Limits finds.

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
@@ -56,7 +56,7 @@ type CheckResult struct {
 	// set for an approval, or for a job that is compared with no stage.
 	PassesHolds bool
 	// Producers are the Receipts of other environments that the converge must read; see environment.Job.FixedProducers.
-	Producers resource.ExternalReceipts
+	Producers records.ExternalReceipts
 	// LeaveOut are the services that must stay as they are.
 	LeaveOut selection.Exclusions
 	// Withdrawn are the changes that were reverted or rolled back, and Untested those that an earlier stage has not passed.

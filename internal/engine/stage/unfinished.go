@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
@@ -97,11 +97,11 @@ func (c *check) describeUnfinished(ctx context.Context, pending []history.Unfini
 // isActive reports whether a run is known to be deploying some Units. deployer may be "".
 func (c *check) isActive(ctx context.Context, units []string, deployer string) (bool, error) {
 	inspector, view := c.op.Apply.Runner.Leases, c.own.view
-	isRunning := func(l *resource.EffectLease) bool {
+	isRunning := func(l *records.EffectLease) bool {
 		holder, _ := inspector.HolderOf(ctx, l)
 		return holder == leases.HolderRunning
 	}
-	if deployer != "" && isRunning(&resource.EffectLease{Owner: deployer}) {
+	if deployer != "" && isRunning(&records.EffectLease{Owner: deployer}) {
 		return true, nil
 	}
 	held, err := inspector.Own(ctx, view.Scope, view.Desired, view.Observed)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -159,7 +160,7 @@ func explain(row *report.UnitStatus, kind, text string) {
 }
 
 // lastRun returns the time of a Unit's last success, or of its last attempt if that is later. attempt may be nil.
-func lastRun(state *observed.State, row *report.UnitStatus, attempt *resource.Attempt) (string, error) {
+func lastRun(state *observed.State, row *report.UnitStatus, attempt *records.Attempt) (string, error) {
 	var last resource.RunStamp
 	if hasReceipt := row.Deployed != nil && row.Deployed.Time != ""; hasReceipt {
 		receipt, err := state.Receipt(row.Unit)

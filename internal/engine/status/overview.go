@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -72,7 +72,7 @@ func (r *Reader) columnOf(ctx context.Context, view *environment.View, views map
 // flagOf returns the flag that summarizes a Unit's state in status, or "" for a clean Unit. u is nil if the Unit has no desired
 // document yet. attempt is the record of its runs since its last success, or nil. An attempt at an earlier version of the document
 // counts only if it may have changed the infrastructure.
-func flagOf(u *observed.Unit, condition observed.Condition, attempt *resource.Attempt) report.Flag {
+func flagOf(u *observed.Unit, condition observed.Condition, attempt *records.Attempt) report.Flag {
 	switch {
 	case condition == observed.Clean:
 		return ""
@@ -92,9 +92,9 @@ func flagOf(u *observed.Unit, condition observed.Condition, attempt *resource.At
 	return report.FlagPending
 }
 
-func attemptFlag(attempt *resource.Attempt) report.Flag {
+func attemptFlag(attempt *records.Attempt) report.Flag {
 	switch {
-	case attempt.Outcome == resource.AttemptStarted, attempt.Outcome == resource.AttemptPartial:
+	case attempt.Outcome == records.AttemptStarted, attempt.Outcome == records.AttemptPartial:
 		return report.FlagUnfinished
 	case attempt.Step == report.ReviewStep:
 		return report.FlagBlocked

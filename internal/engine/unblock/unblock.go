@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -95,7 +95,7 @@ func (op *Operation) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReque
 	if err != nil {
 		return "", err
 	}
-	var held *resource.EffectLease
+	var held *records.EffectLease
 	if branch := heads[s.Leases.Ref()]; branch != nil {
 		if held, err = lease.Find(branch, r.Unit); err != nil {
 			return "", fmt.Errorf("read %s: %w", s.Leases.Ref(), err)

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
-// A readKey is a parsed key of resource.Reads (docs/spec/records.md).
+// A readKey is a parsed key of records.Reads (docs/spec/records.md).
 type readKey struct {
 	kind readKeyKind
 	// name is the file, the directory or the glob.
@@ -59,17 +59,17 @@ type filePattern struct{ dir, ending string }
 func (p filePattern) key() string { return p.dir + anyFile + p.ending }
 
 // GlobsRead returns the globs of a record, sorted. The names of their matches count, but not their content.
-func GlobsRead(record resource.Reads) []string { return namesOf(record, globKey) }
+func GlobsRead(record records.Reads) []string { return namesOf(record, globKey) }
 
 // WholeRead returns the directory of which every file counts according to a record, or "".
-func WholeRead(record resource.Reads) string {
+func WholeRead(record records.Reads) string {
 	if dirs := namesOf(record, wholeKey); len(dirs) > 0 {
 		return dirs[0]
 	}
 	return ""
 }
 
-func namesOf(record resource.Reads, kind readKeyKind) (names []string) {
+func namesOf(record records.Reads, kind readKeyKind) (names []string) {
 	for key := range record {
 		if k := parseReadKey(key); k.kind == kind {
 			names = append(names, k.name)

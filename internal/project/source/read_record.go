@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
 // An Observation is what the tools of one run have done with the files of a tree.
@@ -30,7 +30,7 @@ type Observation struct {
 //
 // A script may skip a file because its work is done, so an earlier entry stays while its content is the same. A tool that has read all
 // files with one extension below a directory may have searched for them, and would read a new one too. The record then has that pattern.
-func (x *Index) RecordReads(earlier resource.Reads, seen Observation) resource.Reads {
+func (x *Index) RecordReads(earlier records.Reads, seen Observation) records.Reads {
 	record := x.keptReads(earlier, seen)
 	tried := map[filePattern]bool{}
 	for _, file := range seen.Outside {
@@ -57,9 +57,9 @@ func (x *Index) RecordReads(earlier resource.Reads, seen Observation) resource.R
 }
 
 // keptReads returns the entries of an earlier record that still count. It never keeps a whole directory: Observation.Whole decides that.
-func (x *Index) keptReads(earlier resource.Reads, seen Observation) resource.Reads {
+func (x *Index) keptReads(earlier records.Reads, seen Observation) records.Reads {
 	counts := func(file string) bool { return seen.Read[file] || earlier[file] == x.ID(file) }
-	kept := resource.Reads{}
+	kept := records.Reads{}
 	for key, id := range earlier {
 		switch k := parseReadKey(key); {
 		case k.kind == wholeKey:
@@ -130,7 +130,7 @@ func (x *Index) countSubdirectories(dir string) (count int) {
 
 // FilesRead returns the paths whose content counts according to a record, sorted. These are the paths that it names, which need not exist,
 // and the files of this tree that its patterns match. A whole directory stands for its files apart from metadata and documents.
-func (x *Index) FilesRead(record resource.Reads, isDocument func(file string) bool) []string {
+func (x *Index) FilesRead(record records.Reads, isDocument func(file string) bool) []string {
 	files := map[string]bool{}
 	for key := range record {
 		switch k := parseReadKey(key); k.kind {

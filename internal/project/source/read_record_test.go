@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
 // treeOf returns a tree with some files, whose contents are their names.
@@ -84,7 +84,7 @@ func TestEarlierPatternStaysUnlessItWasAWrongGuess(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			before := treeOf(t, tt.before)
-			earlier := resource.Reads{tt.before: before.ID(tt.before), pattern: before.ID("d")}
+			earlier := records.Reads{tt.before: before.ID(tt.before), pattern: before.ID("d")}
 			seen := observationOf(tt.read, tt.listed)
 			seen.Partial = tt.partial
 			record := treeOf(t, tt.before+" "+tt.added).RecordReads(earlier, seen)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
@@ -44,7 +44,7 @@ func (s Screen) incident(environment string, u report.UnitStatus, stopped reason
 	if s.Brief {
 		repeated = []string{"hold", "lift", "pushed"}
 	}
-	failed := u.State == report.Ready && !u.Has(report.FlagLocked) && u.Failure != nil && u.Failure.Outcome == resource.AttemptFailed
+	failed := u.State == report.Ready && !u.Has(report.FlagLocked) && u.Failure != nil && u.Failure.Outcome == records.AttemptFailed
 	if s.Brief && failed {
 		title += ", " + report.Age(s.Now.Sub(u.Failure.Time)) + " ago"
 		if u.Failure.Step != "" {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -92,7 +92,7 @@ func (s Style) Trouble(u report.UnitStatus) string {
 // LastRun says how, when and where an unsuccessful run ended.
 func (s Style) LastRun(f report.Failure) string {
 	subject := "Its deployment"
-	if f.Operation == resource.AttemptTeardown {
+	if f.Operation == records.AttemptTeardown {
 		subject = "Its deletion"
 	}
 	verb, remark := f.Ending()

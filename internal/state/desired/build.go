@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -107,7 +108,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Candidate{Files: make(map[string]File, len(units)), Blocks: resource.TransitionBlocks{}, current: current,
+	c := &Candidate{Files: make(map[string]File, len(units)), Blocks: records.TransitionBlocks{}, current: current,
 		units: make(map[string]*candidateUnit, len(units)), resolved: r}
 	if err := carryUndeclared(&in, c, units); err != nil {
 		return nil, err

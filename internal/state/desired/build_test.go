@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -195,7 +196,7 @@ func TestHints(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("hints (-want +got):\n%s", diff)
 	}
-	blocks := resource.TransitionBlocks{"a": "receipt does not exist: net", "b": "receipt does not exist: a", "c": "receipt does not exist: nte", "d": "receipt does not exist: d",
+	blocks := records.TransitionBlocks{"a": "receipt does not exist: net", "b": "receipt does not exist: a", "c": "receipt does not exist: nte", "d": "receipt does not exist: d",
 		"e": "receipt does not exist: f", "f": "receipt does not exist: e", "g": "receipt does not exist: e"}
 	if diff := cmp.Diff(blocks, c.Blocks, cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("blocks (-want +got):\n%s", diff)

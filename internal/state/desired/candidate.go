@@ -17,6 +17,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/difference"
@@ -79,7 +80,7 @@ type File struct {
 type Candidate struct {
 	Files     map[string]File
 	Decisions []Decision // sorted by Unit
-	Blocks    resource.TransitionBlocks
+	Blocks    records.TransitionBlocks
 	// External has the Units of other environments that it was built with. The builder sets it.
 	External observed.External
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -94,7 +95,7 @@ func (c *Candidate) keepBinding(name string) {
 // OnlyNotesWaits reports whether the candidate's only change is to add or reword the reasons of waiting Units. blocks are the
 // current reasons. Changes to the approval record, reference records, delayed files and the initial file of a gated branch
 // are ignored.
-func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
+func (c *Candidate) OnlyNotesWaits(blocks records.TransitionBlocks) bool {
 	for path := range c.differs {
 		isRecord := path == resource.BlocksPath || path == resource.ApprovalPath || references.IsPath(path) || isDelayed(path)
 		if !isRecord && !slices.Contains(resource.Representations("environment"), path) {
@@ -112,7 +113,7 @@ func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 // OnlyNotesFailedRenderings reports whether the candidate's only change is to record that some Units cannot be rendered. blocks are
 // the current reasons. Such a record is not worth a commit of its own: it only protects the Unit's objects from the changes of
 // other Units, and there are none.
-func (c *Candidate) OnlyNotesFailedRenderings(blocks resource.TransitionBlocks) bool {
+func (c *Candidate) OnlyNotesFailedRenderings(blocks records.TransitionBlocks) bool {
 	for unit, reason := range c.Blocks {
 		if reason != blocks[unit] && reason != notRendered {
 			return false

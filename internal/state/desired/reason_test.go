@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -41,13 +42,13 @@ func TestReasonsStay(t *testing.T) {
 				s.authored["net.yaml"] = replaceAll(netUnit, "[host, gone, list]", "[host]")
 			}
 			if tt.stored != "" {
-				data, err := resource.TransitionBlocks{"app": tt.stored}.Encode()
+				data, err := records.TransitionBlocks{"app": tt.stored}.Encode()
 				check(t, err)
 				s.desired[resource.BlocksPath] = string(data)
 			}
 			s.authored["app.yaml"] = terraformUnit("app", "host: "+tt.reads)
 			c := s.build(t)
-			if diff := cmp.Diff(resource.TransitionBlocks{"app": tt.want}, c.Blocks); diff != "" {
+			if diff := cmp.Diff(records.TransitionBlocks{"app": tt.want}, c.Blocks); diff != "" {
 				t.Errorf("blocks (-want +got):\n%s", diff)
 			}
 			_, changed := after(c, s.desired)[resource.BlocksPath]
@@ -63,7 +64,7 @@ func TestBlocksOfNobodyAreDropped(t *testing.T) {
 	t.Parallel()
 	s := setting{source: plane{"net/main.tf": ""}, authored: plane{"net.yaml": netUnit}}
 	s.desired = after(s.build(t), nil)
-	data, err := resource.TransitionBlocks{"gone": "x", "net": "no receipt for dns"}.Encode()
+	data, err := records.TransitionBlocks{"gone": "x", "net": "no receipt for dns"}.Encode()
 	check(t, err)
 	s.desired[resource.BlocksPath] = string(data)
 	c := s.build(t)

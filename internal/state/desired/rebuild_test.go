@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -73,7 +74,7 @@ func (l *life) happen() {
 		}
 	case 8: // or marks it, and it is finalized
 		if u, err := resource.DecodeUnit(path, []byte(l.desired[path])); err == nil && l.random.IntN(4) == 0 {
-			grave := resource.Tombstone{GVK: u.GVK(), Name: name, QualifiedName: name, UID: u.Metadata.UID, DeletionGeneration: 1}
+			grave := records.Tombstone{GVK: u.GVK(), Name: name, QualifiedName: name, UID: u.Metadata.UID, DeletionGeneration: 1}
 			data, err := grave.Encode()
 			check(l.t, err)
 			delete(l.desired, path)

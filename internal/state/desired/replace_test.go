@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -106,7 +107,7 @@ func TestUnitIsBackWhileItIsDeleted(t *testing.T) {
 	if diff := cmp.Diff(want, verdicts(c)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(resource.TransitionBlocks{"app": "receipt is stale: net"}, c.Blocks); diff != "" {
+	if diff := cmp.Diff(records.TransitionBlocks{"app": "receipt is stale: net"}, c.Blocks); diff != "" {
 		t.Errorf("blocks (-want +got):\n%s", diff)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -59,7 +60,7 @@ func touchedSincePrevious(in *Input) (touched []string, known bool) {
 	touched, known = in.State.Touched(before.State)
 	differences, alsoKnown := observed.Differences(before.State.Desired.Tree, in.State.Desired.Tree)
 	for _, d := range differences {
-		if name, ok := resource.UnitOfTombstone(d.Path); ok {
+		if name, ok := records.UnitOfTombstone(d.Path); ok {
 			touched = append(touched, name)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -43,5 +44,5 @@ func (r *Repository) Deployed(ctx context.Context, s *Scope, environment, name s
 		return nil, nil
 	}
 	return &LastDeployment{Unit: unit, Receipt: receipt,
-		Version: evidence.BlobID(receipt.File) + " " + evidence.BlobID(resource.DeploymentPath(name)) + " " + evidence.BlobID(resource.AttemptPath(name))}, nil
+		Version: evidence.BlobID(receipt.File) + " " + evidence.BlobID(records.DeploymentPath(name)) + " " + evidence.BlobID(records.AttemptPath(name))}, nil
 }

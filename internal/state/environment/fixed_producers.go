@@ -6,13 +6,14 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // WithReceipts returns the view with some producers in other environments as they were deployed with the given Receipts. A Refresh
 // reads the current ones again.
-func (v *View) WithReceipts(ctx context.Context, receipts resource.ExternalReceipts) (*View, error) {
+func (v *View) WithReceipts(ctx context.Context, receipts records.ExternalReceipts) (*View, error) {
 	next, err := v.WithProducers(ctx, slices.Collect(maps.Keys(receipts)))
 	if err != nil {
 		return v, err
@@ -26,7 +27,7 @@ func (v *View) WithReceipts(ctx context.Context, receipts resource.ExternalRecei
 }
 
 // rewind replaces the state of each producer that has an entry in receipts by the state in which that Receipt was deployed.
-func (r *Repository) rewind(ctx context.Context, producers map[string]*observed.State, receipts resource.ExternalReceipts) error {
+func (r *Repository) rewind(ctx context.Context, producers map[string]*observed.State, receipts records.ExternalReceipts) error {
 	for name, blob := range receipts {
 		if producers[name] == nil {
 			continue

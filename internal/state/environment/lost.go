@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -100,7 +101,7 @@ func (v *View) provenRevisions() ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		evidence, err := resource.DecodeTeardownEvidence(f.Path, data)
+		evidence, err := records.DecodeTeardownEvidence(f.Path, data)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", v.State.Observed.Ref, err)
 		}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -171,7 +172,7 @@ func (r *Repository) refsOf(s *Scope, name string) (resource.Refs, error) {
 }
 
 // PinnedReceipts returns the Receipts of other environments that a gated commit was built with.
-func PinnedReceipts(commit *gitstate.Snapshot) (resource.ExternalReceipts, error) {
+func PinnedReceipts(commit *gitstate.Snapshot) (records.ExternalReceipts, error) {
 	if commit.BlobID(resource.ExternalReceiptsPath) == "" {
 		return nil, nil
 	}
@@ -179,7 +180,7 @@ func PinnedReceipts(commit *gitstate.Snapshot) (resource.ExternalReceipts, error
 	if err != nil {
 		return nil, err
 	}
-	return resource.DecodeExternalReceipts(data)
+	return records.DecodeExternalReceipts(data)
 }
 
 // whenDeployed returns an environment as it was while a Unit was deployed with the given Receipt, or nil if it never was.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -63,7 +64,7 @@ type Job struct {
 	// SourceBranchNamed is set if the workflow names that branch. Otherwise it is just the one that the job runs on, and may be a feature branch.
 	SourceBranchNamed bool
 	// FixedProducers are Units of other environments that are read as they were with these Receipts, whatever has been deployed since.
-	FixedProducers resource.ExternalReceipts
+	FixedProducers records.ExternalReceipts
 }
 
 // Open reads the configuration from the worktree or from Target.Revision, and resolves the refs.

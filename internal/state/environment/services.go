@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -65,15 +66,15 @@ func LeftOutOf(candidate *gitstate.Snapshot) ([]string, error) {
 }
 
 // servicesRecordOf returns the record of a candidate, or an empty one if it has none.
-func servicesRecordOf(candidate *gitstate.Snapshot) (*resource.ServicesRecord, error) {
+func servicesRecordOf(candidate *gitstate.Snapshot) (*records.Services, error) {
 	if candidate.BlobID(resource.ServicesPath) == "" {
-		return &resource.ServicesRecord{}, nil
+		return &records.Services{}, nil
 	}
 	data, err := candidate.ReadFile(resource.ServicesPath)
 	if err != nil {
 		return nil, err
 	}
-	return resource.DecodeServicesRecord(data)
+	return records.DecodeServices(data)
 }
 
 // RecordServices returns the edits of a candidate together with the record that ReadReplay reads. The record alone is never a change.
@@ -92,7 +93,7 @@ func (v *View) RecordServices(edits []gitstate.Edit, leftOut []string) ([]gitsta
 		}
 		return edits, nil
 	}
-	data, err := resource.ServicesRecord{LeftOut: leftOut, ServiceUnits: v.services}.Encode()
+	data, err := records.Services{LeftOut: leftOut, ServiceUnits: v.services}.Encode()
 	if err != nil || document.BlobID(data) == current {
 		return edits, err
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -41,7 +42,7 @@ func TestRefreshFollowsTheBranches(t *testing.T) {
 	if want, got := desired.Revision(), view.Desired.Revision(); want != got {
 		t.Errorf("the view is at %q, want the published commit %s", got, want)
 	}
-	evidence := &resource.TeardownEvidence{Name: "net", QualifiedName: "net", UID: "d1-4ea381b1bd6d8b8ac0fab6993b942e23", DeletionGeneration: 1,
+	evidence := &records.TeardownEvidence{Name: "net", QualifiedName: "net", UID: "d1-4ea381b1bd6d8b8ac0fab6993b942e23", DeletionGeneration: 1,
 		DesiredRevision: desired.Revision(), Details: document.NewMap()}
 	if data, err = evidence.Encode(); err != nil {
 		t.Fatal(err)

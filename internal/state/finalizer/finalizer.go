@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -103,14 +104,14 @@ func Pending(state *observed.State, u *observed.Unit, blockers []string) reason.
 
 // Evidence returns the teardown evidence of the Unit's current deletion. An unreadable or misnamed file in its directory is an error,
 // because it might be that evidence.
-func Evidence(tree observed.Tree, u *observed.Unit) (*resource.TeardownEvidence, error) {
+func Evidence(tree observed.Tree, u *observed.Unit) (*records.TeardownEvidence, error) {
 	dir := resource.TeardownsPath + "/" + u.Name + "/"
-	var found *resource.TeardownEvidence
+	var found *records.TeardownEvidence
 	for _, f := range tree.Files(dir) {
 		if strings.Contains(strings.TrimPrefix(f.Path, dir), "/") { // of a Unit below this name
 			continue
 		}
-		evidence, err := document.Read(tree, f.Path, resource.DecodeTeardownEvidence)
+		evidence, err := document.Read(tree, f.Path, records.DecodeTeardownEvidence)
 		if err != nil {
 			return nil, err
 		}
@@ -130,7 +131,7 @@ func WithoutBlock(current *gitstate.Snapshot, units ...string) ([]gitstate.Edit,
 	if current.BlobID(resource.BlocksPath) == "" {
 		return nil, nil
 	}
-	blocks, err := document.Read(current, resource.BlocksPath, resource.DecodeTransitionBlocks)
+	blocks, err := document.Read(current, resource.BlocksPath, records.DecodeTransitionBlocks)
 	if err != nil || !slices.ContainsFunc(units, func(unit string) bool { return blocks[unit] != "" }) {
 		return nil, err
 	}

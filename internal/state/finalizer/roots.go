@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -73,7 +74,7 @@ func needed(state *observed.State, roots observed.RootIndex, root *observed.Root
 // Unit named gone, which the same commit finalizes. A Unit without one was removed by hand, and may have left resources behind.
 func FinalizeRoot(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]gitstate.Edit, error) {
 	for _, f := range root.Bindings() {
-		child := &resource.Tombstone{GVK: resource.GVK{APIVersion: f.Value.Get("apiVersion").Str(), Kind: f.Value.Get("kind").Str()},
+		child := &records.Tombstone{GVK: resource.GVK{APIVersion: f.Value.Get("apiVersion").Str(), Kind: f.Value.Get("kind").Str()},
 			QualifiedName: root.Name + "/" + f.Key, UID: f.Value.Get("uid").Str()}
 		if child.QualifiedName != gone && tree.BlobID(child.Path()) == "" {
 			return nil, &document.Error{File: root.Path, Pointer: "/spec/activeProjection/units/" + document.PointerToken(f.Key),

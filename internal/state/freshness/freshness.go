@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
@@ -80,7 +80,7 @@ func unrecordedChanges(state *observed.State, u *observed.Unit) (found []observe
 		if receipt, _ := state.Receipt(u.Name); receipt == nil || receipt.Deployment.InputGenerations[key] == generations[key] {
 			continue
 		}
-		named, isRerun := strings.CutSuffix(key, resource.RerunSuffix)
+		named, isRerun := strings.CutSuffix(key, records.RerunSuffix)
 		named, output, isSecret := strings.Cut(named, "#")
 		producer := state.PresentName(named)
 		change := "outputs of " + producer + " that are not recorded have changed"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -20,8 +20,8 @@ var stateMark = regexp.MustCompile(`; state sha256:([0-9a-f]{64}) of workspace (
 
 // Keep marks the caller's lease as kept for an operator after the run ends, and records the reason and the state, which may be the zero
 // value. An earlier mark stays. It returns the marked lease, or nil if the lease is gone or belongs to another run.
-func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string, state driver.UnsavedState) (*resource.EffectLease, error) {
-	var marked *resource.EffectLease
+func (s *Store) Keep(ctx context.Context, l *records.EffectLease, why string, state driver.UnsavedState) (*records.EffectLease, error) {
+	var marked *records.EffectLease
 	_, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		marked = nil
 		stored, err := Find(current, l.QualifiedName)
@@ -54,13 +54,13 @@ func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string, s
 }
 
 // Kept returns the run that marked a lease with Keep, and its reason. ok is false for an unmarked lease.
-func Kept(l *resource.EffectLease) (run, why string, ok bool) {
+func Kept(l *records.EffectLease) (run, why string, ok bool) {
 	run, why, ok = strings.Cut(l.Owner, keptMark)
 	return run, stateMark.ReplaceAllString(why, ""), ok
 }
 
 // UnsavedState returns the state that Keep has recorded. ok is false if the lease has none, like those of earlier releases.
-func UnsavedState(l *resource.EffectLease) (state driver.UnsavedState, ok bool) {
+func UnsavedState(l *records.EffectLease) (state driver.UnsavedState, ok bool) {
 	_, why, _ := strings.Cut(l.Owner, keptMark)
 	m := stateMark.FindStringSubmatch(why)
 	if m == nil {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -43,18 +44,18 @@ type Claim struct {
 	Unit, UID string
 	// DesiredRevision is the commit of the desired branch that the run works on; Snapshot is the Unit there.
 	DesiredRevision string
-	Snapshot        *resource.LeaseSnapshot
+	Snapshot        *records.LeaseSnapshot
 	// Resume takes over an existing lease with the same UID and snapshot. Set it only for a teardown whose evidence shows that the
 	// driver has finished.
 	Resume bool
 	// Ended, if set, reports whether the run behind an existing lease has ended. Such a lease is replaced.
-	Ended func(*resource.EffectLease) (bool, error)
+	Ended func(*records.EffectLease) (bool, error)
 	// Extra, if set, is a change to another branch that may be sent in the push that creates the lease.
 	Extra *gitstate.Extra
 }
 
 // A LockedError reports that another run holds the Unit's lease.
-type LockedError struct{ Lease *resource.EffectLease }
+type LockedError struct{ Lease *records.EffectLease }
 
 func (e *LockedError) Error() string {
 	return fmt.Sprintf("Unit %s is leased by %s", e.Lease.QualifiedName, e.Lease.Owner)
@@ -62,9 +63,9 @@ func (e *LockedError) Error() string {
 
 // Acquire creates the lease or returns a *LockedError. Concurrent claims are pushed together. After any other error the lease may exist, so
 // call Release.
-func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, error) {
+func (s *Store) Acquire(ctx context.Context, c Claim) (*records.EffectLease, error) {
 	token := newToken()
-	fresh := &resource.EffectLease{
+	fresh := &records.EffectLease{
 		Name: resource.LocalName(c.Unit), QualifiedName: c.Unit, UID: c.UID, Token: token, Owner: s.owner,
 		DesiredRevision: c.DesiredRevision, Snapshot: c.Snapshot,
 	}
@@ -109,7 +110,7 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, er
 }
 
 // resumes reports whether the claim takes over an existing lease of the same Unit incarnation and snapshot.
-func (c Claim) resumes(existing *resource.EffectLease) bool {
+func (c Claim) resumes(existing *records.EffectLease) bool {
 	if !c.Resume || existing.UID != c.UID {
 		return false
 	}
@@ -117,7 +118,7 @@ func (c Claim) resumes(existing *resource.EffectLease) bool {
 }
 
 // ended reports whether the run that took an existing lease is known to have ended.
-func (c Claim) ended(existing *resource.EffectLease) (bool, error) {
+func (c Claim) ended(existing *records.EffectLease) (bool, error) {
 	if c.Ended == nil {
 		return false, nil
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -57,7 +58,7 @@ func (r remote) open(t *testing.T, owner string) *lease.Store {
 func claim(unit string) lease.Claim {
 	return lease.Claim{
 		Unit: unit, UID: "d1-1", DesiredRevision: strings.Repeat("c", 40),
-		Snapshot: &resource.LeaseSnapshot{
+		Snapshot: &records.LeaseSnapshot{
 			UnitPath: "units/" + unit + ".yaml", UnitBlob: strings.Repeat("d", 40), GVK: resource.GVK{APIVersion: resource.UnitAPI, Kind: "Terraform"},
 			Driver: "terraform", SourceRevision: strings.Repeat("1", 40),
 		},
@@ -177,7 +178,7 @@ func TestResumeAndEndedEffects(t *testing.T) {
 	}
 
 	ended := claim("app")
-	ended.Ended = func(l *resource.EffectLease) (bool, error) { return l.Token == old.Token, nil }
+	ended.Ended = func(l *records.EffectLease) (bool, error) { return l.Token == old.Token, nil }
 	got, err = next.Acquire(t.Context(), ended)
 	if err != nil || got.Token == old.Token {
 		t.Errorf("ended: want a new lease, got %v, %v", got, err)

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
@@ -56,7 +56,7 @@ const (
 )
 
 // HolderOf classifies a lease's owner as seen from self. It checks process IDs only for local runs on this host.
-func HolderOf(l *resource.EffectLease, self string) Holder {
+func HolderOf(l *records.EffectLease, self string) Holder {
 	if l.Owner == self {
 		return Ours
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
@@ -55,7 +55,7 @@ func TestHolder(t *testing.T) {
 		{fmt.Sprintf("9001-1-laptop-%d", ended.Process.Pid), lease.Unknown},
 		{"someone", lease.Unknown},
 	} {
-		if got := lease.HolderOf(&resource.EffectLease{Owner: c.owner}, self); got != c.want {
+		if got := lease.HolderOf(&records.EffectLease{Owner: c.owner}, self); got != c.want {
 			t.Errorf("%s: want %s, got %s", c.owner, c.want, got)
 		}
 	}

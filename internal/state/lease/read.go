@@ -4,12 +4,13 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
 // Find returns the lease of a Unit, or nil.
-func Find(tree *gitstate.Snapshot, unit string) (*resource.EffectLease, error) {
+func Find(tree *gitstate.Snapshot, unit string) (*records.EffectLease, error) {
 	path, err := representation(tree, resource.LeasesPath+"/"+unit)
 	if err != nil || path == "" {
 		return nil, err
@@ -18,7 +19,7 @@ func Find(tree *gitstate.Snapshot, unit string) (*resource.EffectLease, error) {
 }
 
 // All returns the leases sorted by path. An unreadable lease is an error, because it may protect any Unit.
-func All(tree *gitstate.Snapshot) ([]*resource.EffectLease, error) {
+func All(tree *gitstate.Snapshot) ([]*records.EffectLease, error) {
 	var paths []string
 	for _, f := range tree.Files(resource.LeasesPath) {
 		paths = append(paths, f.Path)
@@ -27,7 +28,7 @@ func All(tree *gitstate.Snapshot) ([]*resource.EffectLease, error) {
 	if err != nil {
 		return nil, err
 	}
-	var out []*resource.EffectLease
+	var out []*records.EffectLease
 	for _, path := range paths {
 		name, ok := resource.QualifiedNameOf(path, resource.LeasesPath)
 		if !ok || index[name] != path {
@@ -43,8 +44,8 @@ func All(tree *gitstate.Snapshot) ([]*resource.EffectLease, error) {
 }
 
 // read decodes the lease file at path, and checks that it names the given Unit.
-func read(tree *gitstate.Snapshot, path, unit string) (*resource.EffectLease, error) {
-	l, err := document.Read(tree, path, resource.DecodeEffectLease)
+func read(tree *gitstate.Snapshot, path, unit string) (*records.EffectLease, error) {
+	l, err := document.Read(tree, path, records.DecodeEffectLease)
 	if err != nil {
 		return nil, err
 	}
@@ -56,8 +57,8 @@ func read(tree *gitstate.Snapshot, path, unit string) (*resource.EffectLease, er
 }
 
 // SnapshotOf describes a Unit of the desired branch as leases record it; every field is "" for a Unit that is not there.
-func SnapshotOf(tree *gitstate.Snapshot, unit string) (*resource.LeaseSnapshot, error) {
-	snapshot := &resource.LeaseSnapshot{}
+func SnapshotOf(tree *gitstate.Snapshot, unit string) (*records.LeaseSnapshot, error) {
+	snapshot := &records.LeaseSnapshot{}
 	path, err := representation(tree, resource.UnitsPath+"/"+unit)
 	if err != nil {
 		return nil, err

@@ -4,15 +4,15 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
 // A MismatchError refuses to remove a lease with a different UID or token.
 type MismatchError struct {
 	Ref   string
-	Lease *resource.EffectLease // the stored lease
-	What  string                // "UID" or "token"
+	Lease *records.EffectLease // the stored lease
+	What  string               // "UID" or "token"
 }
 
 func (e *MismatchError) Error() string {
@@ -21,13 +21,13 @@ func (e *MismatchError) Error() string {
 }
 
 // Release removes the caller's lease. A missing lease is not an error.
-func (s *Store) Release(ctx context.Context, l *resource.EffectLease) error {
+func (s *Store) Release(ctx context.Context, l *records.EffectLease) error {
 	_, err := s.git.Publisher.UpdateReading(ctx, s.ref, nil, s.Releasing(l).Build)
 	return err
 }
 
 // Releasing returns the change that Release would push, so that the caller can send it with the push of another branch.
-func (s *Store) Releasing(l *resource.EffectLease) *gitstate.Extra {
+func (s *Store) Releasing(l *records.EffectLease) *gitstate.Extra {
 	return &gitstate.Extra{Ref: s.ref, Build: func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 		return s.remove(current, "Release effect lease for "+l.QualifiedName, l.QualifiedName, l.UID, l.Token)
 	}}

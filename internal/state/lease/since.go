@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
@@ -13,7 +13,7 @@ import (
 const lookBack = 64
 
 // Since returns when a lease was taken, or the zero time. exact is false if the lease is older than the searched commits.
-func (s *Store) Since(ctx context.Context, l *resource.EffectLease) (at time.Time, exact bool, err error) {
+func (s *Store) Since(ctx context.Context, l *records.EffectLease) (at time.Time, exact bool, err error) {
 	heads, err := s.git.Remote.Fetch(ctx, s.ref)
 	if err != nil || heads[s.ref] == nil {
 		return time.Time{}, false, err

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"io/fs"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
 // Attempt returns the record of a Unit's driver runs since its last success, or nil if there were none. A run that failed or was
 // killed may have changed the infrastructure, so the record can overrule the Receipt. A teardown that changed nothing stops counting when
 // its deletion is cancelled, because no later run may come to remove the record.
-func (s *State) Attempt(name string) (*resource.Attempt, error) {
+func (s *State) Attempt(name string) (*records.Attempt, error) {
 	attempt, err := ReadAttempt(s.Observed.Tree, name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", s.Observed.Ref, err)
@@ -23,8 +23,8 @@ func (s *State) Attempt(name string) (*resource.Attempt, error) {
 }
 
 // isOfCancelledDeletion reports whether an attempt, which may be nil, is the teardown of a Unit that is no longer marked for deletion.
-func (s *State) isOfCancelledDeletion(name string, attempt *resource.Attempt) bool {
-	if attempt == nil || attempt.Operation != resource.AttemptTeardown {
+func (s *State) isOfCancelledDeletion(name string, attempt *records.Attempt) bool {
+	if attempt == nil || attempt.Operation != records.AttemptTeardown {
 		return false
 	}
 	u := s.Unit(name)
@@ -32,8 +32,8 @@ func (s *State) isOfCancelledDeletion(name string, attempt *resource.Attempt) bo
 }
 
 // ReadAttempt is State.Attempt for a tree of the observed branch.
-func ReadAttempt(tree Tree, name string) (*resource.Attempt, error) {
-	path := resource.AttemptPath(name)
+func ReadAttempt(tree Tree, name string) (*records.Attempt, error) {
+	path := records.AttemptPath(name)
 	data, err := tree.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -41,7 +41,7 @@ func ReadAttempt(tree Tree, name string) (*resource.Attempt, error) {
 	if err != nil {
 		return nil, err
 	}
-	return resource.DecodeAttempt(path, data)
+	return records.DecodeAttempt(path, data)
 }
 
 // Deployed reports whether the desired document with the given blob ID is live: the Unit's Receipt is for that document,

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -18,18 +19,18 @@ import (
 const AnyUID = ""
 
 // ReadDeployment returns a Unit's deployment record from a tree of the observed branch, or the zero value.
-func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
-	path := resource.DeploymentPath(name)
+func ReadDeployment(tree Tree, name, uid string) (records.Deployment, error) {
+	path := records.DeploymentPath(name)
 	data, err := tree.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return resource.Deployment{}, nil
+		return records.Deployment{}, nil
 	}
 	if err != nil {
-		return resource.Deployment{}, err
+		return records.Deployment{}, err
 	}
-	d, err := resource.DecodeDeployment(path, data)
+	d, err := records.DecodeDeployment(path, data)
 	if err != nil || (uid != AnyUID && d.UID != uid) {
-		return resource.Deployment{}, err
+		return records.Deployment{}, err
 	}
 	return d, nil
 }
@@ -39,8 +40,8 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 //   - "db", if the Unit reads the Receipt of db. The number counts the changes of outputs that the Receipt does not record.
 //   - "db#password", if it reads that output as a secret.
 //   - "db@changes", if db is in its rerunAfter.
-func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
-	generations := resource.Generations{}
+func (s *State) InputGenerations(u *Unit) (records.Generations, error) {
+	generations := records.Generations{}
 	for name := range u.ResolvedInputs().Receipts().All() {
 		owner, producer := s.LocateProducer(name)
 		if owner == nil {
@@ -69,7 +70,7 @@ func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	}
 	for _, producer := range u.RerunAfter() {
 		if version := s.deploymentVersion(s.PresentName(producer)); version != 0 {
-			generations[producer+resource.RerunSuffix] = version
+			generations[producer+records.RerunSuffix] = version
 		}
 	}
 	return generations, nil
@@ -86,7 +87,7 @@ func (s *State) RerunDue(name string) string {
 		return ""
 	}
 	for _, producer := range u.RerunAfter() {
-		if version := s.deploymentVersion(s.PresentName(producer)); version != 0 && version != receipt.Deployment.InputGenerations[producer+resource.RerunSuffix] {
+		if version := s.deploymentVersion(s.PresentName(producer)); version != 0 && version != receipt.Deployment.InputGenerations[producer+records.RerunSuffix] {
 			return s.PresentName(producer)
 		}
 	}
@@ -94,8 +95,8 @@ func (s *State) RerunDue(name string) string {
 }
 
 // ProducerVersions returns the deploymentVersion of each direct producer of a Unit that has one, in any environment.
-func (s *State) ProducerVersions(u *Unit) resource.Generations {
-	versions := resource.Generations{}
+func (s *State) ProducerVersions(u *Unit) records.Generations {
+	versions := records.Generations{}
 	for _, name := range slices.Concat(u.Producers(), u.ExternalProducers(), s.Roots.TemplateDependencies(u)) {
 		owner, producer := s.LocateProducer(name)
 		if owner == nil {
@@ -126,7 +127,7 @@ func (s *State) deploymentVersion(name string) int64 {
 }
 
 // changeVersion returns the version number of a Unit's last deployment that changed something.
-func changeVersion(u *Unit, d resource.Deployment) int64 {
+func changeVersion(u *Unit, d records.Deployment) int64 {
 	return versionNumber(u, "change "+strconv.FormatInt(d.ChangeGeneration, 10))
 }
 

@@ -3,6 +3,7 @@ package observed
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -67,8 +68,8 @@ func (s *State) DeployedReceipt(name string) (*Receipt, error) {
 }
 
 // Receipts returns the blob ID of the Receipt of each deployed producer that has been read.
-func (e External) Receipts() (resource.ExternalReceipts, error) {
-	receipts := resource.ExternalReceipts{}
+func (e External) Receipts() (records.ExternalReceipts, error) {
+	receipts := records.ExternalReceipts{}
 	for name, owner := range e.Producers {
 		_, unit := resource.SplitExternal(name)
 		receipt, err := owner.DeployedReceipt(unit)

@@ -3,6 +3,7 @@ package observed
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -62,7 +63,7 @@ func (s *State) LastReceipt(name string) (*Receipt, error) {
 }
 
 // LastAttempt returns a Unit's attempt record, or else that of the first predecessor that has one, or nil.
-func LastAttempt(tree Tree, name string, predecessors []string) (*resource.Attempt, error) {
+func LastAttempt(tree Tree, name string, predecessors []string) (*records.Attempt, error) {
 	for _, name := range append([]string{name}, predecessors...) {
 		if attempt, err := ReadAttempt(tree, name); attempt != nil || err != nil {
 			return attempt, err

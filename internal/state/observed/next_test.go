@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -111,7 +112,7 @@ func TestNextIsAsLoad(t *testing.T) {
 				delete(seen, "units/"+name+".json")
 			}
 		case 8:
-			blocks := resource.TransitionBlocks{}
+			blocks := records.TransitionBlocks{}
 			for range random.IntN(3) {
 				blocks[names[random.IntN(len(names))]] = fmt.Sprint("receipt does not exist: ", random.IntN(2))
 			}

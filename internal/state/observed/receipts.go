@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -17,7 +18,7 @@ type Receipt struct {
 	*resource.Receipt
 	Path, Blob string
 	// Deployment is the record that was written with it.
-	Deployment resource.Deployment
+	Deployment records.Deployment
 }
 
 // LastSuccess returns the Unit's last successful run: the one that wrote the Receipt, or a later one that had the same result.

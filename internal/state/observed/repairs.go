@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -29,7 +30,7 @@ func Versions(producer *Unit, receipt *Receipt) []string {
 // ChangedInputs counts the inputs of a document that differ from their producers' current deployments. repaired counts those
 // that only drift repairs have changed, and others the rest. then holds the input generations of the Unit's last run, and now
 // the current ones.
-func (s *State) ChangedInputs(u *resource.Unit, then, now resource.Generations) (repaired, others int) {
+func (s *State) ChangedInputs(u *resource.Unit, then, now records.Generations) (repaired, others int) {
 	count := func(producer, version string) {
 		switch receipt := s.ReceiptOf(producer); {
 		case receipt != nil && receipt.Blob == version:
@@ -43,7 +44,7 @@ func (s *State) ChangedInputs(u *resource.Unit, then, now resource.Generations) 
 		count(producer, blob)
 	}
 	for key, generation := range now {
-		if producer, _, _ := strings.Cut(strings.TrimSuffix(key, resource.RerunSuffix), "#"); then[key] != generation {
+		if producer, _, _ := strings.Cut(strings.TrimSuffix(key, records.RerunSuffix), "#"); then[key] != generation {
 			count(producer, strconv.FormatInt(then[key], 10))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 )
@@ -66,7 +67,7 @@ func NewScan(desired, observed Plane) *Scan {
 	v.id = nil // a Scan omits invalid Units, so Next must not continue from it
 	v.checkUnits()
 	if err := v.loadControl(); err != nil {
-		v.Blocks = resource.TransitionBlocks{}
+		v.Blocks = records.TransitionBlocks{}
 		v.addError("", "", desired, err)
 	}
 	v.checkRoots(StackFamily, resource.StacksPath, v.Stacks)

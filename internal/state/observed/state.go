@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -64,7 +65,7 @@ type State struct {
 	// Next keeps them.
 	ServiceUnits resource.ServiceUnits
 	// Blocks are the "transition blocks": the reasons of the waiting Units, by qualified name, as the desired branch stores them.
-	Blocks resource.TransitionBlocks
+	Blocks records.TransitionBlocks
 	Roots  *Roots
 
 	units    map[string]*Unit
@@ -164,7 +165,7 @@ func (s *State) loadControl() error {
 }
 
 func (s *State) loadBlocks() error {
-	s.Blocks = resource.TransitionBlocks{}
+	s.Blocks = records.TransitionBlocks{}
 	data, err := s.Desired.Tree.ReadFile(resource.BlocksPath)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -172,7 +173,7 @@ func (s *State) loadBlocks() error {
 	case err != nil:
 		return err
 	}
-	s.Blocks, err = resource.DecodeTransitionBlocks(resource.BlocksPath, data)
+	s.Blocks, err = records.DecodeTransitionBlocks(resource.BlocksPath, data)
 	return err
 }
 
@@ -210,7 +211,7 @@ func (p Plane) FinalizedRootUIDs(kind, name string) []string {
 // HasTombstone reports whether a Unit of any kind was deleted under a name.
 func (p Plane) HasTombstone(name string) bool {
 	return slices.ContainsFunc(p.Tree.Files(resource.TombstonesPath), func(f gitstate.File) bool {
-		unit, ok := resource.UnitOfTombstone(f.Path)
+		unit, ok := records.UnitOfTombstone(f.Path)
 		return ok && unit == name
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -59,7 +60,7 @@ func (s Set) follows(ctx context.Context, unit string) bool {
 		if generation == receipt.Deployment.InputGenerations[key] {
 			continue
 		}
-		producer, _, _ := strings.Cut(strings.TrimSuffix(key, resource.RerunSuffix), "#")
+		producer, _, _ := strings.Cut(strings.TrimSuffix(key, records.RerunSuffix), "#")
 		if !s.passesRollbackOn(ctx, producer, known) {
 			return false
 		}

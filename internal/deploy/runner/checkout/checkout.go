@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -51,11 +52,11 @@ type Call struct {
 	Spec   *document.Node
 	Source *resource.Source
 	// Version selects properties of the checkout that differ between releases, such as the dates of its files.
-	Version resource.CheckoutVersion
+	Version records.CheckoutVersion
 	// TempDir is the call's private directory, which must exist until Close.
 	TempDir string
 	// Reads are those of the Unit's deployment record.
-	Reads resource.Reads
+	Reads records.Reads
 	// Applies is set if the call deploys the Unit.
 	Applies bool
 	// Warn receives the warnings about the Unit. Nil skips all checks, for a call that does not deploy the source.
@@ -88,7 +89,7 @@ type Checkout struct {
 	// observed caches observe.
 	observed func() observation
 	// followed are the reads that count as inputs. refused is set once the others have failed the call.
-	followed resource.Reads
+	followed records.Reads
 	refused  bool
 }
 
@@ -100,7 +101,7 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 		return ctx, nil, err
 	}
 	request := source.Request{Index: index, ExternalLinks: s.Drivers.Capabilities(call.Kind).BuildContext,
-		WholeSeconds: call.Version == resource.FirstCheckout}
+		WholeSeconds: call.Version == records.FirstCheckout}
 	if request.ExternalLinks {
 		request.Date, err = s.commitTime(ctx, call.Source.Revision)
 	} else {

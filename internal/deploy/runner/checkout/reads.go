@@ -9,7 +9,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -18,13 +18,13 @@ import (
 // inputs, so Close no longer warns about them.
 //
 // All earlier entries stay in a rollback, because the Unit will return to newer files, and after a scan, which hides the other reads.
-func (c *Checkout) RecordReads(isRollback bool) resource.Reads {
+func (c *Checkout) RecordReads(isRollback bool) records.Reads {
 	seen := c.observed()
 	if !seen.available {
 		return nil
 	}
 	if c.call.Source.SelectsNoFiles() {
-		return resource.Reads{}
+		return records.Reads{}
 	}
 	seen.Globs = c.outsideGlobs()
 	seen.Whole = c.wholeDirectory(seen, isRollback)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
@@ -87,7 +88,7 @@ func TestWorkingTreeThatDiffersFromTheCheckout(t *testing.T) {
 			gittest.Write(t, filepath.Join(s.Root, tt.local), "COMMITTED")
 			var warnings string
 			ctx, c, err := s.Open(t.Context(), Call{Kind: "Terraform", Spec: document.NewMap(), TempDir: t.TempDir(),
-				Source: &resource.Source{Path: "app", Revision: revision}, Version: resource.CurrentCheckout,
+				Source: &resource.Source{Path: "app", Revision: revision}, Version: records.CurrentCheckout,
 				Warn: func(e *report.Explanation) { warnings += e.String() }})
 			if err != nil {
 				t.Fatal(err)

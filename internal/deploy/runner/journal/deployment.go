@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -80,12 +81,12 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 
 // deploymentFileEdits returns the edit that stores a Unit's deployment record, or none if it is unchanged. An empty record has
 // no file.
-func deploymentFileEdits(current *gitstate.Snapshot, unit string, record resource.Deployment) ([]gitstate.Edit, error) {
+func deploymentFileEdits(current *gitstate.Snapshot, unit string, record records.Deployment) ([]gitstate.Edit, error) {
 	data, err := record.Encode()
 	if err != nil {
 		return nil, err
 	}
-	path := resource.DeploymentPath(unit)
+	path := records.DeploymentPath(unit)
 	switch stored := current.BlobID(path); {
 	case stored == document.BlobID(data), stored == "" && record.Empty():
 		return nil, nil
@@ -105,7 +106,7 @@ func effectOf(r *resource.Receipt) *document.Node {
 }
 
 // Deployed reports whether a head of the observed branch shows a complete run of the Unit with the given inputs.
-func Deployed(head *gitstate.Snapshot, u *observed.Unit, generations resource.Generations) (bool, error) {
+func Deployed(head *gitstate.Snapshot, u *observed.Unit, generations records.Generations) (bool, error) {
 	receipt, err := environment.ReceiptIn(head, u.Name)
 	if err != nil || receipt == nil || receipt.UnitBlob != u.Blob {
 		return false, err
@@ -121,6 +122,6 @@ func Deployed(head *gitstate.Snapshot, u *observed.Unit, generations resource.Ge
 }
 
 // Complete reports whether a run deferred nothing and saw the given generations of its producers.
-func Complete(record resource.Deployment, generations resource.Generations) bool {
+func Complete(record records.Deployment, generations records.Generations) bool {
 	return record.Deferred == "" && maps.Equal(record.InputGenerations, generations)
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -17,7 +17,7 @@ type earlyRecord struct {
 	// blob is the blob ID of the pushed record.
 	blob string
 	// replaced is the Unit's record before the push, and replacedData is its file. Both are nil if there was none.
-	replaced     *resource.Attempt
+	replaced     *records.Attempt
 	replacedData []byte
 }
 
@@ -42,11 +42,11 @@ func (j *Journal) StartEarly() *gitstate.Extra {
 			return nil, err
 		}
 		if early.replaced != nil {
-			if early.replacedData, err = current.ReadFile(resource.AttemptPath(j.Unit.Name)); err != nil {
+			if early.replacedData, err = current.ReadFile(records.AttemptPath(j.Unit.Name)); err != nil {
 				return nil, err
 			}
 		}
-		attempt := j.record(early.replaced, resource.AttemptStarted)
+		attempt := j.record(early.replaced, records.AttemptStarted)
 		data, err := attempt.Encode()
 		if err != nil {
 			return nil, err
@@ -61,11 +61,11 @@ func (j *Journal) StartEarly() *gitstate.Extra {
 
 // startedEarly reports whether the Unit's record in current is this task's early one.
 func (j *Journal) startedEarly(current *gitstate.Snapshot) bool {
-	return j.early != nil && j.early.push.Published() && current.BlobID(resource.AttemptPath(j.Unit.Name)) == j.early.blob
+	return j.early != nil && j.early.push.Published() && current.BlobID(records.AttemptPath(j.Unit.Name)) == j.early.blob
 }
 
 // previousAttempt returns the Unit's record in current as if this task had not written an early one.
-func (j *Journal) previousAttempt(current *gitstate.Snapshot) (*resource.Attempt, error) {
+func (j *Journal) previousAttempt(current *gitstate.Snapshot) (*records.Attempt, error) {
 	if j.startedEarly(current) {
 		return j.early.replaced, nil
 	}
@@ -83,7 +83,7 @@ func (j *Journal) Withdraw(ctx context.Context, release *gitstate.Extra) error {
 			if !j.startedEarly(current) {
 				return nil, nil
 			}
-			edit := gitstate.Edit{Path: resource.AttemptPath(j.Unit.Name), Delete: true}
+			edit := gitstate.Edit{Path: records.AttemptPath(j.Unit.Name), Delete: true}
 			if j.early.replaced != nil {
 				edit = gitstate.Edit{Path: edit.Path, Content: j.early.replacedData}
 			}

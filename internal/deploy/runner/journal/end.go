@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
@@ -47,7 +48,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	isUndone := j.begun && errors.Is(cause, driver.ErrUndone)
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
-	var record *resource.Attempt
+	var record *records.Attempt
 	refs := j.Scope.Refs
 	_, err := j.Environments.Store.Publisher.UpdateReading(ctx, refs.Observed, []string{refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
@@ -92,8 +93,8 @@ func (j *Journal) NoteRetry(cause error) {
 	}
 }
 
-// MayBeAtFault is resource.Attempt.MayBeAtFault for the runs of a record and the task's earlier tries. j and prior may be nil.
-func (j *Journal) MayBeAtFault(prior *resource.Attempt) bool {
+// MayBeAtFault is records.Attempt.MayBeAtFault for the runs of a record and the task's earlier tries. j and prior may be nil.
+func (j *Journal) MayBeAtFault(prior *records.Attempt) bool {
 	if j != nil {
 		for _, cause := range slices.Backward(j.retried) {
 			if isUndone := errors.Is(cause, driver.ErrUndone); isUndone || !errors.Is(cause, driver.ErrPreexisting) {
@@ -111,18 +112,18 @@ func (j *Journal) followsOnlyRepairs() bool {
 }
 
 // outcomeOf classifies the cause of a failure for the attempt record.
-func outcomeOf(ctx context.Context, cause error) resource.AttemptOutcome {
+func outcomeOf(ctx context.Context, cause error) records.AttemptOutcome {
 	switch {
 	case errors.Is(cause, ErrOverlapped):
-		return resource.AttemptOverlapped
+		return records.AttemptOverlapped
 	case errors.Is(cause, driver.ErrIncomplete):
-		return resource.AttemptPartial
+		return records.AttemptPartial
 	case errors.Is(cause, context.DeadlineExceeded), errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return resource.AttemptTimedOut
+		return records.AttemptTimedOut
 	case ctx.Err() != nil:
-		return resource.AttemptCancelled
+		return records.AttemptCancelled
 	}
-	return resource.AttemptFailed
+	return records.AttemptFailed
 }
 
 // ErrOverlapped refuses the Receipt of a run that cannot know whether its changes were the last ones.
@@ -154,15 +155,15 @@ func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Recei
 	case j.begun && (attempt.UnitBlob != j.Unit.Blob || attempt.DesiredRevision != j.series):
 		return nil, ErrOverlapped // a run for another document has written the record since BeginChange
 	}
-	return []gitstate.Edit{{Path: resource.AttemptPath(j.Unit.Name), Delete: true}}, nil
+	return []gitstate.Edit{{Path: records.AttemptPath(j.Unit.Name), Delete: true}}, nil
 }
 
 // overtaken reports whether another run has started an attempt, or deployed a different document, since the task was made.
-func (j *Journal) overtaken(current *gitstate.Snapshot, attempt *resource.Attempt, receipt *resource.Receipt) bool {
+func (j *Journal) overtaken(current *gitstate.Snapshot, attempt *records.Attempt, receipt *resource.Receipt) bool {
 	isNew := func(path string) bool {
 		return j.ObservedAtStart != nil && j.ObservedAtStart.BlobID(path) != current.BlobID(path)
 	}
-	if attempt.Invalidates() && isNew(resource.AttemptPath(j.Unit.Name)) {
+	if attempt.Invalidates() && isNew(records.AttemptPath(j.Unit.Name)) {
 		return true
 	}
 	return receipt != nil && receipt.UnitBlob != j.Unit.Blob && isNew(receipt.File)

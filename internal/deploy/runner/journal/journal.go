@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -40,19 +40,19 @@ type Journal struct {
 	// Reapply is set if the driver must run even though the Unit is already deployed.
 	Reapply bool
 	// Generations are the current output generations of the Unit's producers.
-	Generations resource.Generations
+	Generations records.Generations
 	// Producers are the versions of their deployments; see observed.State.ProducerVersions.
-	Producers resource.Generations
+	Producers records.Generations
 	// Redeploys reports whether the task has the version and the inputs of the Unit's Receipt. It may fetch, so only Fail asks it.
 	Redeploys func(context.Context) bool
 	// Repair is set if the task deploys no edit: it reapplies the deployed document, or follows the repair of a producer.
 	Repair bool
 	// Checkout is the version of the driver's checkout.
-	Checkout resource.CheckoutVersion
+	Checkout records.CheckoutVersion
 	// Reads replace those of the deployment record, unless they are nil. They are set when the driver has succeeded.
-	Reads resource.Reads
+	Reads records.Reads
 	// Versions replace those of the deployment record if a driver has run.
-	Versions resource.Versions
+	Versions records.Versions
 	// Predecessors are the earlier names under which the Unit's last runs are recorded.
 	Predecessors []string
 	// FormerNames are its earlier names that no other Unit has.
@@ -61,8 +61,8 @@ type Journal struct {
 	// head of the observed branch from which the task started, or nil under a lease.
 	ObservedAtStart *gitstate.Snapshot
 	// Operation is the operation to record. It is "" if the driver must not change anything.
-	Operation resource.AttemptOperation
-	// Promotion is the digest to record if the plan is blocked, or ""; see resource.Attempt.BlockedPromotion.
+	Operation records.AttemptOperation
+	// Promotion is the digest to record if the plan is blocked, or ""; see records.Attempt.BlockedPromotion.
 	Promotion string
 
 	mu sync.Mutex
@@ -71,7 +71,7 @@ type Journal struct {
 	// begun reports that BeginChange has allowed the driver to make changes.
 	begun bool
 	// priorAttempt is the Unit's attempt record from before the first BeginChange, or nil.
-	priorAttempt *resource.Attempt
+	priorAttempt *records.Attempt
 	// retried are the errors of the task's earlier tries, from the first that began a change.
 	retried []error
 	// series is the DesiredRevision in this task's attempt record. If the stored record has another one when the task ends,

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
@@ -21,19 +22,19 @@ const (
 )
 
 // record returns the attempt record that replaces previous, which may be nil.
-func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOutcome) *resource.Attempt {
+func (j *Journal) record(previous *records.Attempt, outcome records.AttemptOutcome) *records.Attempt {
 	if previous == nil {
-		previous = &resource.Attempt{}
+		previous = &records.Attempt{}
 	}
-	begins := j.begun || outcome == resource.AttemptStarted
-	a := &resource.Attempt{
+	begins := j.begun || outcome == records.AttemptStarted
+	a := &records.Attempt{
 		UnitBlob: j.Unit.Blob, DesiredRevision: j.seriesAfter(previous), Operation: j.Operation, Outcome: outcome,
 		Time: j.Now(), RunURL: j.RunURL, Step: j.step, Planned: j.planned,
 		Dirty: previous.Dirty || begins, LastChange: previous.LastChange, Inventory: lists.Union(previous.Inventory, j.inventory),
 		Changed: slices.Clone(previous.Changed), UnrecordedOutputs: previous.UnrecordedOutputs || j.unrecordedOutputs,
 	}
 	if begins {
-		a.LastChange = &resource.AttemptedChange{UnitBlob: a.UnitBlob, DesiredRevision: a.DesiredRevision, Outcome: outcome, Producers: j.Producers,
+		a.LastChange = &records.AttemptedChange{UnitBlob: a.UnitBlob, DesiredRevision: a.DesiredRevision, Outcome: outcome, Producers: j.Producers,
 			Versions: j.Versions}
 	}
 	if !j.begun && previous.Operation == j.Operation {
@@ -56,11 +57,11 @@ func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 }
 
 // blockedPlan returns the record of the changes for which a run has asked for an approval.
-func (j *Journal) blockedPlan(needed *planreview.ApprovalError) *resource.BlockedPlan {
-	plan := &resource.BlockedPlan{Code: needed.Code, Changes: []resource.BlockedChange{}, UnlistedLosses: needed.UnlistedLosses}
+func (j *Journal) blockedPlan(needed *planreview.ApprovalError) *records.BlockedPlan {
+	plan := &records.BlockedPlan{Code: needed.Code, Changes: []records.BlockedChange{}, UnlistedLosses: needed.UnlistedLosses}
 	for _, c := range needed.Changes {
 		if len(plan.Changes) < maxRecordedChanges {
-			plan.Changes = append(plan.Changes, resource.BlockedChange{Action: c.Action, Address: j.recordable(c.Address), HoldsData: c.HoldsData})
+			plan.Changes = append(plan.Changes, records.BlockedChange{Action: c.Action, Address: j.recordable(c.Address), HoldsData: c.HoldsData})
 			continue
 		}
 		plan.Omitted++
@@ -71,7 +72,7 @@ func (j *Journal) blockedPlan(needed *planreview.ApprovalError) *resource.Blocke
 
 // seriesAfter returns the DesiredRevision of the record that replaces previous. Consecutive attempts for the same document form a series,
 // and all record the desired commit of the first.
-func (j *Journal) seriesAfter(previous *resource.Attempt) string {
+func (j *Journal) seriesAfter(previous *records.Attempt) string {
 	if previous != nil && previous.UnitBlob == j.Unit.Blob {
 		return previous.DesiredRevision
 	}
@@ -79,9 +80,9 @@ func (j *Journal) seriesAfter(previous *resource.Attempt) string {
 }
 
 // startChange returns the commit that precedes the driver's changes. There is none if the early record covers them.
-func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string,
+func (j *Journal) startChange(current *gitstate.Snapshot, previous *records.Attempt, inventory []string,
 	moves moved.Step) ([]gitstate.Change, error) {
-	a := j.record(previous, resource.AttemptStarted)
+	a := j.record(previous, records.AttemptStarted)
 	a.Inventory = lists.Union(a.Inventory, inventory)
 	size := 0
 	for _, entry := range a.Inventory {
@@ -92,7 +93,7 @@ func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 			len(a.Inventory), maxInventory>>20)
 	}
 	var more []gitstate.Edit
-	if j.Operation == resource.AttemptApply {
+	if j.Operation == records.AttemptApply {
 		record, err := j.movesEdits(current, moves)
 		if err != nil {
 			return nil, err
@@ -120,12 +121,12 @@ func (j *Journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Ed
 }
 
 // writeAttempt returns the commit that writes an attempt record and makes the edits in more. verb starts its message.
-func (j *Journal) writeAttempt(a *resource.Attempt, verb string, more ...gitstate.Edit) ([]gitstate.Change, error) {
+func (j *Journal) writeAttempt(a *records.Attempt, verb string, more ...gitstate.Edit) ([]gitstate.Change, error) {
 	data, err := a.Encode()
 	if err != nil {
 		return nil, err
 	}
-	return []gitstate.Change{j.attemptChange(verb, append(more, gitstate.Edit{Path: resource.AttemptPath(j.Unit.Name), Content: data})...)}, nil
+	return []gitstate.Change{j.attemptChange(verb, append(more, gitstate.Edit{Path: records.AttemptPath(j.Unit.Name), Content: data})...)}, nil
 }
 
 func (j *Journal) attemptChange(verb string, edits ...gitstate.Edit) gitstate.Change {

@@ -4,6 +4,7 @@ import (
 	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/moved"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -13,7 +14,7 @@ import (
 func RemovalEdits(tree *gitstate.Snapshot, names ...string) (edits []gitstate.Edit) {
 	for _, name := range names {
 		files := append(resource.Representations(resource.UnitsPath+"/"+name),
-			InventoryPath(name), resource.DeploymentPath(name), resource.AttemptPath(name), moved.RecordPath(name))
+			InventoryPath(name), records.DeploymentPath(name), records.AttemptPath(name), moved.RecordPath(name))
 		dir := resource.ArtifactsPath + "/" + name
 		for _, f := range tree.Files(dir) {
 			if path.Dir(f.Path) == dir { // the others belong to a Stack of the same name

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -22,7 +22,7 @@ const LookupTimeout = 10 * time.Second
 
 // Reason explains why a lease blocks its Unit, and the remedy. uid is the UID of the waiting Unit, or "". The text names the
 // recovery command only if the holder has ended, so that operators do not release an active lease.
-func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resource.EffectLease, uid string) reason.List {
+func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *records.EffectLease, uid string) reason.List {
 	facts := Facts(s.Environment, l)
 	if run, why, kept := lease.Kept(l); kept {
 		facts.Owner = run
@@ -49,7 +49,7 @@ func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resour
 }
 
 // Facts returns the facts about a lease that need no query.
-func Facts(environment string, l *resource.EffectLease) reason.Lease {
+func Facts(environment string, l *records.EffectLease) reason.Lease {
 	facts := reason.Lease{Environment: environment, Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner}
 	if _, recorded := lease.UnsavedState(l); recorded {
 		run, _, _ := lease.Kept(l)
@@ -60,7 +60,7 @@ func Facts(environment string, l *resource.EffectLease) reason.Lease {
 }
 
 // age returns the age of a lease, or "" if it is unknown. atLeast reports that the lease may be older.
-func (in *Inspector) age(ctx context.Context, s *environment.Scope, l *resource.EffectLease) (age string, atLeast bool) {
+func (in *Inspector) age(ctx context.Context, s *environment.Scope, l *records.EffectLease) (age string, atLeast bool) {
 	if s.Leases == nil {
 		return "", false
 	}
@@ -74,7 +74,7 @@ func (in *Inspector) age(ctx context.Context, s *environment.Scope, l *resource.
 }
 
 // RunPage returns the URL of the workflow run that holds a lease, or "".
-func (in *Inspector) RunPage(l *resource.EffectLease) string {
+func (in *Inspector) RunPage(l *records.EffectLease) string {
 	owner, ok := lease.ParseOwner(l.Owner)
 	if !ok || owner.Run == "" {
 		return ""
@@ -108,7 +108,7 @@ const (
 const shutdownTime = 5 * time.Minute
 
 // HolderOf returns the state of a lease's holder. gone reports that all its processes must have stopped too.
-func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (known HolderState, gone bool) {
+func (in *Inspector) HolderOf(ctx context.Context, l *records.EffectLease) (known HolderState, gone bool) {
 	switch lease.HolderOf(l, in.Owner) {
 	case lease.Abandoned:
 		return HolderEnded, false
@@ -182,7 +182,7 @@ func (in *Inspector) workflowRun(ctx context.Context, run int64, attempt int) (f
 }
 
 // Stuck reports whether a lease needs an operator: its holder has ended, has left an unsaved state, or may not be looked up.
-func (in *Inspector) Stuck(ctx context.Context, l *resource.EffectLease) bool {
+func (in *Inspector) Stuck(ctx context.Context, l *records.EffectLease) bool {
 	if _, _, kept := lease.Kept(l); kept {
 		return true
 	}
@@ -191,7 +191,7 @@ func (in *Inspector) Stuck(ctx context.Context, l *resource.EffectLease) bool {
 }
 
 // Outcome returns the outcome of a Unit that a lease keeps from being deployed.
-func (in *Inspector) Outcome(ctx context.Context, l *resource.EffectLease) report.Outcome {
+func (in *Inspector) Outcome(ctx context.Context, l *records.EffectLease) report.Outcome {
 	if in.Stuck(ctx, l) {
 		return report.Abandoned
 	}
@@ -199,7 +199,7 @@ func (in *Inspector) Outcome(ctx context.Context, l *resource.EffectLease) repor
 }
 
 // Replaceable reports whether a lease may be taken over: all processes of its holder have stopped, and no state needs recovery.
-func (in *Inspector) Replaceable(ctx context.Context, l *resource.EffectLease) bool {
+func (in *Inspector) Replaceable(ctx context.Context, l *records.EffectLease) bool {
 	if _, _, kept := lease.Kept(l); kept {
 		return false
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -59,7 +59,7 @@ func TestHolderOfALease(t *testing.T) {
 		"9004-1-host-7; kept after its run: a state": {"needs state recovery since the run 9004-1-host-7: a state; see that run's report for what to do with it; then: " +
 			"gitopsctr recover state --environment dev --unit app --confirm-dealt-with", false, true},
 	} {
-		l := &resource.EffectLease{Name: "app", QualifiedName: "app", UID: "d1-1", Token: "lease-1", Owner: owner}
+		l := &records.EffectLease{Name: "app", QualifiedName: "app", UID: "d1-1", Token: "lease-1", Owner: owner}
 		if diff := cmp.Diff(want.reason, in.Reason(t.Context(), s, l, "d1-1").String()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", owner, diff)
 		}

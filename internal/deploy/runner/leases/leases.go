@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -40,7 +41,7 @@ type Inspector struct {
 //
 // Environments may share the lease branch and even UIDs, so a lease counts only if it was taken at a commit in the history of current.
 func (in *Inspector) Blocking(ctx context.Context, s *environment.Scope, heads map[string]*gitstate.Snapshot, current,
-	observed *gitstate.Snapshot, changed []string) (map[string]*resource.EffectLease, error) {
+	observed *gitstate.Snapshot, changed []string) (map[string]*records.EffectLease, error) {
 	if s.Leases == nil || len(changed) == 0 || current.Revision() == "" {
 		return nil, nil
 	}
@@ -48,7 +49,7 @@ func (in *Inspector) Blocking(ctx context.Context, s *environment.Scope, heads m
 	if branch == nil {
 		return nil, nil
 	}
-	out := map[string]*resource.EffectLease{}
+	out := map[string]*records.EffectLease{}
 	for _, name := range changed {
 		l, err := lease.Find(branch, name)
 		if err != nil {
@@ -105,7 +106,7 @@ func (in *Inspector) LastingObstacles(ctx context.Context, view *environment.Vie
 }
 
 // IsOurs reports whether the lease was taken for the environment with this desired branch.
-func (in *Inspector) IsOurs(ctx context.Context, desired *gitstate.Snapshot, l *resource.EffectLease) (bool, error) {
+func (in *Inspector) IsOurs(ctx context.Context, desired *gitstate.Snapshot, l *records.EffectLease) (bool, error) {
 	if l.DesiredRevision == desired.Revision() {
 		return true, nil
 	}
@@ -115,14 +116,14 @@ func (in *Inspector) IsOurs(ctx context.Context, desired *gitstate.Snapshot, l *
 // EffectEnded reports whether the lease's work is recorded as finished: the Receipt, which may be nil, has its token, or the Unit has
 // a tombstone. Such a lease is safe to release.
 func (in *Inspector) EffectEnded(ctx context.Context, desired *gitstate.Snapshot, receipt *resource.Receipt,
-	l *resource.EffectLease) (bool, error) {
+	l *records.EffectLease) (bool, error) {
 	if receipt != nil && receipt.Controller.Get("lease").Str() == l.Token {
 		return true, nil
 	}
 	if l.Snapshot == nil || l.Snapshot.GVK.Kind == "" {
 		return false, nil
 	}
-	tombstone := &resource.Tombstone{GVK: l.Snapshot.GVK, QualifiedName: l.QualifiedName, UID: l.UID}
+	tombstone := &records.Tombstone{GVK: l.Snapshot.GVK, QualifiedName: l.QualifiedName, UID: l.UID}
 	if desired.BlobID(tombstone.Path()) == "" {
 		return false, nil
 	}
@@ -130,7 +131,7 @@ func (in *Inspector) EffectEnded(ctx context.Context, desired *gitstate.Snapshot
 }
 
 // EndedByReceipt is EffectEnded with the Receipt that the observed branch holds for the lease's Unit.
-func (in *Inspector) EndedByReceipt(ctx context.Context, desired, observed *gitstate.Snapshot, l *resource.EffectLease) (bool, error) {
+func (in *Inspector) EndedByReceipt(ctx context.Context, desired, observed *gitstate.Snapshot, l *records.EffectLease) (bool, error) {
 	receipt, err := environment.ReceiptIn(observed, l.QualifiedName)
 	if err != nil {
 		return false, err
@@ -139,7 +140,7 @@ func (in *Inspector) EndedByReceipt(ctx context.Context, desired, observed *gits
 }
 
 // Ended returns the leases whose work is recorded as finished. others reports whether more leases exist.
-func (in *Inspector) Ended(ctx context.Context, view *environment.View) (out []*resource.EffectLease, others bool, err error) {
+func (in *Inspector) Ended(ctx context.Context, view *environment.View) (out []*records.EffectLease, others bool, err error) {
 	leases, err := in.List(ctx, view.Scope)
 	if err != nil {
 		return nil, false, err
@@ -168,7 +169,7 @@ func (in *Inspector) ReleaseEnded(ctx context.Context, view *environment.View) (
 }
 
 // ReleaseAll releases finished leases, and reports whether it released any.
-func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, leases []*resource.EffectLease) (bool, error) {
+func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, leases []*records.EffectLease) (bool, error) {
 	released := false
 	for _, l := range leases {
 		if err := s.Leases.Release(ctx, l); err != nil {
@@ -184,7 +185,7 @@ func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, lease
 }
 
 // List returns all leases on the environment's lease branch, or none if the Project uses no leases.
-func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*resource.EffectLease, error) {
+func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*records.EffectLease, error) {
 	if s.Leases == nil {
 		return nil, nil
 	}
@@ -201,7 +202,7 @@ func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*resourc
 
 // A Lease is an effect lease that was taken for this environment.
 type Lease struct {
-	*resource.EffectLease
+	*records.EffectLease
 	// Ended is the result of EndedByReceipt.
 	Ended bool
 }
@@ -273,7 +274,7 @@ func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted 
 }
 
 // RequireOurs refuses to release the lease of another environment whose Unit has the same name on the same lease branch.
-func (in *Inspector) RequireOurs(ctx context.Context, s *environment.Scope, l *resource.EffectLease) error {
+func (in *Inspector) RequireOurs(ctx context.Context, s *environment.Scope, l *records.EffectLease) error {
 	heads, err := in.Store.Remote.Fetch(ctx, s.Refs.Desired)
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/command"
@@ -85,7 +85,7 @@ func loseSecret(t *testing.T, seed uint64) {
 	}
 	m.job(0, "push", nil)
 	m.checkHistory()
-	if record := m.At("observed/dev").Files[resource.DeploymentPath("app")]; strings.Contains(record, m.variable) {
+	if record := m.At("observed/dev").Files[records.DeploymentPath("app")]; strings.Contains(record, m.variable) {
 		t.Errorf("the secret has left the state, but the record still counts it:\n%s", record)
 	}
 }
@@ -108,7 +108,7 @@ func (m leakingModule) deployWithSecret() {
 		m.checkQuotes("the log of a deployment", m.Stderr)
 	}
 	if m.past == uncounted {
-		m.Do("checkout observed/dev; remove " + resource.DeploymentPath("app") + "; finish")
+		m.Do("checkout observed/dev; remove " + records.DeploymentPath("app") + "; finish")
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
@@ -43,7 +43,7 @@ func (r moduleRegistry) install(u driver.Unit) (driver.Unit, error) {
 		return u, driver.ErrProvidersRejected
 	}
 	call, _ := os.ReadFile(filepath.Join(u.Checkout.Dir, u.Spec.Path("source", "path").Str(), "call"))
-	module := resource.ModuleVersion{Call: cmp.Or(string(call), "any"), Version: r.module}
+	module := records.ModuleVersion{Call: cmp.Or(string(call), "any"), Version: r.module}
 	var resolved driver.Resolved
 	if pin, isPinned := pins.Module("server", module.Call); isPinned && pin.Version != module.Version {
 		difference := []driver.ModuleDifference{{Path: "server", Pinned: pin, Newest: module, Cause: "it is gone"}}
@@ -53,7 +53,7 @@ func (r moduleRegistry) install(u driver.Unit) (driver.Unit, error) {
 			resolved.Older, module.Version = difference, pin.Version
 		}
 	}
-	resolved.Modules = map[string]resource.ModuleVersion{"server": module}
+	resolved.Modules = map[string]records.ModuleVersion{"server": module}
 	resolved.Providers = map[string]string{"aws": provider}
 	settings := u.Spec.Get("terraform")
 	variables := document.NewMap(settings.Get("variables").Fields()...).

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
@@ -54,7 +54,7 @@ func (b *Blocks) KeepDir(s *environment.Scope, unit string) string {
 
 // Add blocks a Unit until its recovery is confirmed, and returns the instructions. l is nil without leases. There are remedies
 // only if the lease has recorded the block, because they may run on another machine.
-func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.EffectLease, u *observed.Unit,
+func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *records.EffectLease, u *observed.Unit,
 	left *driver.Leftover) (instructions string, remedies []remedy.Remedy) {
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()

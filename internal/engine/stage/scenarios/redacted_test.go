@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
@@ -15,7 +15,7 @@ import (
 // printDeclinedWithSecret SECRET prints the stage that stops a job which knows that secret.
 func printDeclinedWithSecret(w *enginetest.World, secret string) {
 	router := newRouter(w)
-	router.Open = func(_ context.Context, name string, _ resource.ExternalReceipts, use func(stage.Session) error) error {
+	router.Open = func(_ context.Context, name string, _ records.ExternalReceipts, use func(stage.Session) error) error {
 		e := w.Engine()
 		e.Masker.Add(secret)
 		return use(e.StageSession(converge.Request{ApplyRequest: documents(w, name)}, nil))

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
@@ -34,7 +34,7 @@ func documents(w *enginetest.World, name string) apply.Request {
 
 func newRouter(w *enginetest.World, codes ...string) stage.Router {
 	return stage.Router{Stages: stage.ParseSequence("dev prod"), Commit: w.Revision("HEAD"), Branch: "main", Log: func(string) {},
-		Open: func(_ context.Context, name string, fixed resource.ExternalReceipts, use func(stage.Session) error) error {
+		Open: func(_ context.Context, name string, fixed records.ExternalReceipts, use func(stage.Session) error) error {
 			return use(w.JobEngine(environment.Job{FixedProducers: fixed}).StageSession(converge.Request{ApplyRequest: documents(w, name)}, codes))
 		}}
 }

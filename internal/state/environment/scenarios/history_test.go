@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -39,11 +39,11 @@ func TestProducerAtAnEarlierReceipt(t *testing.T) {
 	w.Check(err)
 
 	const want = "dev:db was never deployed with the Receipt 111111111111"
-	if _, err := view.WithReceipts(t.Context(), resource.ExternalReceipts{"dev:db": strings.Repeat("1", 40)}); err == nil || err.Error() != want {
+	if _, err := view.WithReceipts(t.Context(), records.ExternalReceipts{"dev:db": strings.Repeat("1", 40)}); err == nil || err.Error() != want {
 		t.Errorf("want the error %q, got %v", want, err)
 	}
 
-	view, err = view.WithReceipts(t.Context(), resource.ExternalReceipts{"dev:db": earlier})
+	view, err = view.WithReceipts(t.Context(), records.ExternalReceipts{"dev:db": earlier})
 	w.Check(err)
 	receipt, err := view.State.External().Producers["dev:db"].Receipt("db")
 	w.Check(err)

@@ -1,4 +1,4 @@
-package resource
+package records
 
 import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 

@@ -1,17 +1,15 @@
-package resource
+package records
 
 import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// AttemptsPath is the directory of attempt records on the observed branch.
-const AttemptsPath = ".gitopsctr/attempts/units"
-
 // AttemptPath returns the path of a Unit's attempt record.
-func AttemptPath(qualified string) string { return AttemptsPath + "/" + qualified + ".json" }
+func AttemptPath(qualified string) string { return resource.AttemptsPath + "/" + qualified + ".json" }
 
 // An Attempt records the driver runs of a Unit since its last success (docs/spec/records.md). Dirty, Changed and Inventory cover all of
 // those runs; the other fields describe the latest, apart from LastChange.
@@ -146,10 +144,10 @@ func (a *Attempt) MayBeAtFault() bool {
 // attemptShape accepts unknown fields and outcomes, so that this release can read the records of later ones.
 var attemptShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("UnitAttempt"), ""),
-	shape.Required("unitBlob", shape.Text(objectID), ""),
-	shape.Required("desiredRevision", shape.Text(objectID), ""),
-	shape.Required("operation", shape.Text(nonEmpty), ""),
-	shape.Required("outcome", shape.Text(nonEmpty), ""),
+	shape.Required("unitBlob", shape.Text(resource.ObjectIDRule), ""),
+	shape.Required("desiredRevision", shape.Text(resource.ObjectIDRule), ""),
+	shape.Required("operation", shape.Text(resource.NonEmptyRule), ""),
+	shape.Required("outcome", shape.Text(resource.NonEmptyRule), ""),
 	shape.Required("time", shape.AnyText, ""),
 	shape.Required("runUrl", shape.AnyText, ""),
 	shape.Required("step", shape.AnyText, ""),
@@ -164,9 +162,9 @@ var attemptShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("inventory", shape.AnyTexts, "")))
 
 var attemptedChangeShape = shape.Open(shape.Object("",
-	shape.Required("unitBlob", shape.Text(objectID), ""),
-	shape.Required("desiredRevision", shape.Text(objectID), ""),
-	shape.Required("outcome", shape.Text(nonEmpty), ""),
+	shape.Required("unitBlob", shape.Text(resource.ObjectIDRule), ""),
+	shape.Required("desiredRevision", shape.Text(resource.ObjectIDRule), ""),
+	shape.Required("outcome", shape.Text(resource.NonEmptyRule), ""),
 	shape.Required("repair", shape.AnyFlag, ""),
 	shape.Optional("preexisting", shape.AnyFlag, ""),
 	shape.Optional("undone", shape.AnyFlag, ""),
@@ -174,7 +172,7 @@ var attemptedChangeShape = shape.Open(shape.Object("",
 	shape.Required("producers", shape.Table("", nil, shape.AnyInteger), "")))
 
 var blockedPlanShape = shape.Open(shape.Object("",
-	shape.Required("code", shape.Text(nonEmpty), ""),
+	shape.Required("code", shape.Text(resource.NonEmptyRule), ""),
 	shape.Required("changes", shape.List(blockedChangeShape), ""),
 	shape.Required("omitted", shape.AnyInteger, ""),
 	shape.Required("unlistedLosses", shape.AnyFlag, "")))

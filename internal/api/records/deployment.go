@@ -1,17 +1,15 @@
-package resource
+package records
 
 import (
-	"time"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// DeploymentsPath is the directory of deployment records on the observed branch.
-const DeploymentsPath = ".gitopsctr/deployments/units"
-
 // DeploymentPath returns the path of a Unit's deployment record.
-func DeploymentPath(qualified string) string { return DeploymentsPath + "/" + qualified + ".json" }
+func DeploymentPath(qualified string) string {
+	return resource.DeploymentsPath + "/" + qualified + ".json"
+}
 
 // A Deployment holds the facts about a Unit's last successful run for which a Receipt has no field (docs/spec/records.md). The zero value
 // stands for a missing record.
@@ -42,29 +40,11 @@ type Deployment struct {
 	// Versions are those of the run's modules and providers. Unlike the ones in a Receipt, they also follow a run that keeps its Receipt.
 	Versions Versions `json:"versions,omitzero"`
 	// Rerun is the last successful run that kept the Unit's Receipt, or the zero value. The Receipt may have been replaced since.
-	Rerun RunStamp
+	Rerun resource.RunStamp
 }
 
 // Reads maps paths of the repository to the IDs of the content that a run found there; see source.Index.RecordReads.
 type Reads map[string]string
-
-// SelectsNoFiles reports whether a source has inputs: []. No file that its Unit reads then becomes an input.
-func (s *Source) SelectsNoFiles() bool { return s.Inputs != nil && len(s.Inputs) == 0 }
-
-// A RunStamp says when and where a driver ran.
-type RunStamp struct {
-	// Time is in RFC 3339 format.
-	Time string
-	// URL is the page of the workflow run, or "".
-	URL string
-}
-
-// After reports whether a run ended later than another. An invalid time is earlier than all others.
-func (s RunStamp) After(other RunStamp) bool {
-	own, _ := time.Parse(time.RFC3339, s.Time)
-	theirs, _ := time.Parse(time.RFC3339, other.Time)
-	return own.After(theirs)
-}
 
 // A CheckoutVersion identifies the properties of a checkout that can affect a tool's result.
 type CheckoutVersion int64
@@ -86,7 +66,7 @@ const RerunSuffix = "@changes"
 // Empty reports whether all fields except UID are unset, which makes the record equivalent to a missing one.
 func (d Deployment) Empty() bool {
 	noGenerations := d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0
-	noDetails := d.State == "" && d.Deferred == "" && len(d.Repaired) == 0 && d.Rerun == RunStamp{} && d.SecretCounts == nil
+	noDetails := d.State == "" && d.Deferred == "" && len(d.Repaired) == 0 && d.Rerun == resource.RunStamp{} && d.SecretCounts == nil
 	noFiles := d.CheckoutVersion == FirstCheckout && d.Reads == nil && d.Versions.Empty()
 	return noGenerations && noDetails && noFiles
 }
@@ -98,7 +78,7 @@ func DecodeDeployment(file string, data []byte) (Deployment, error) {
 		return Deployment{}, err
 	}
 	d := document.As[Deployment](n)
-	d.Rerun = RunStamp{Time: n.Get("rerunTime").Str(), URL: n.Get("rerunUrl").Str()}
+	d.Rerun = resource.RunStamp{Time: n.Get("rerunTime").Str(), URL: n.Get("rerunUrl").Str()}
 	return d, nil
 }
 
@@ -108,7 +88,7 @@ func (d Deployment) Encode() ([]byte, error) {
 		d.Repaired = nil
 	}
 	fields := append([]document.Field{schemaOne, controlKind("UnitDeployment")}, document.From(d).Fields()...)
-	if d.Rerun != (RunStamp{}) {
+	if d.Rerun != (resource.RunStamp{}) {
 		fields = append(fields, document.NewField("rerunTime", document.NewString(d.Rerun.Time)),
 			document.NewField("rerunUrl", document.NewString(d.Rerun.URL)))
 	}

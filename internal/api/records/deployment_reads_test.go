@@ -1,18 +1,18 @@
-package resource_test
+package records_test
 
 import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 )
 
 func TestDeploymentTellsEmptyReadsFromUnknownOnes(t *testing.T) {
 	t.Parallel()
 	const earlier = `{"schema": 1, "kind": "UnitDeployment", "uid": "u", "outputGeneration": 0, "inputGenerations": {}, "state": "", "deferred": ""`
-	for field, want := range map[string]resource.Reads{"": nil, `, "reads": {}`: {}, `, "reads": {"a/b": "1"}`: {"a/b": "1"}} {
-		decoded, err := resource.DecodeDeployment("record.json", []byte(earlier+field+"}"))
+	for field, want := range map[string]records.Reads{"": nil, `, "reads": {}`: {}, `, "reads": {"a/b": "1"}`: {"a/b": "1"}} {
+		decoded, err := records.DecodeDeployment("record.json", []byte(earlier+field+"}"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -20,7 +20,7 @@ func TestDeploymentTellsEmptyReadsFromUnknownOnes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := resource.DecodeDeployment("record.json", data)
+		again, err := records.DecodeDeployment("record.json", data)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package resource
+package records
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 func TestTransitionBlocks(t *testing.T) {
@@ -126,7 +127,7 @@ func TestOldControlFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff("{}", inOrder(evidence.Details)); diff != "" {
+	if diff := cmp.Diff("{}", string(document.CanonicalJSON(evidence.Details))); diff != "" {
 		t.Errorf("details (-want +got):\n%s", diff)
 	}
 }
@@ -153,33 +154,29 @@ payload:
 	if diff := cmp.Diff(text, string(got)); diff != "" {
 		t.Errorf("file (-want +got):\n%s", diff)
 	}
-	want := ContentHash([]byte(`{"kind":"OpaqueCleanupRoot","metadata":{"name":"old","uid":"d1-225d35a665ebcfa5b38d4345a50e3635"},"payload":{"apiVersion":"x/y","z":1},"schema":1}`))
+	want := resource.ContentHash([]byte(`{"kind":"OpaqueCleanupRoot","metadata":{"name":"old","uid":"d1-225d35a665ebcfa5b38d4345a50e3635"},"payload":{"apiVersion":"x/y","z":1},"schema":1}`))
 	if got := o.Digest(); got != want {
 		t.Errorf("digest: want %s, got %s", want, got)
 	}
-	o.Metadata.Deletion = &Deletion{1, want}
+	o.Metadata.Deletion = &resource.Deletion{Generation: 1, ResourceDigest: want}
 	if got := o.Digest(); got != want {
 		t.Errorf("digest of the marked root: want %s, got %s", want, got)
 	}
 }
 
-func TestLabels(t *testing.T) {
+func TestServicesRecordHasServiceUnitsOnlyIfDeclared(t *testing.T) {
 	t.Parallel()
-	m := Metadata{Name: "a", UID: "u", Labels: []Label{{PartitionLabel, "red"}, {"team", "core"}}}
-	for _, tt := range []struct {
-		name, want string
-		metadata   Metadata
-	}{
-		{"an existing label keeps its place", `{"name":"a","uid":"u","labels":{"gitopsctr.io/partition":"blue","team":"core"}}`, m.WithLabel(PartitionLabel, "blue")},
-		{"a new label comes last", `{"name":"a","uid":"u","labels":{"gitopsctr.io/partition":"red","team":"core","x":"y"}}`, m.WithLabel("x", "y")},
-		{"empty labels stay", `{"name":"a","uid":"u","labels":{}}`, Metadata{Name: "a", UID: "u", Labels: []Label{}}},
-		{"the original is untouched", `{"name":"a","uid":"u","labels":{"gitopsctr.io/partition":"red","team":"core"}}`, m},
-	} {
-		if diff := cmp.Diff(tt.want, inOrder(tt.metadata.Node())); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", tt.name, diff)
+	for _, want := range []resource.ServiceUnits{nil, {"data": {"db"}}} {
+		data, err := Services{ServiceUnits: want}.Encode()
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	if got := m.Partition(); got != "red" {
-		t.Errorf("partition: want red, got %s", got)
+		got, err := DecodeServices(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !cmp.Equal(want, got.ServiceUnits) || strings.Contains(string(data), "serviceUnits") != (want != nil) {
+			t.Errorf("want %v, got %v from %s", want, got.ServiceUnits, data)
+		}
 	}
 }

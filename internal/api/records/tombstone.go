@@ -1,20 +1,21 @@
-package resource
+package records
 
 import (
 	"fmt"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // A Tombstone permanently records a finalized resource, so that its UID is never reused (docs/spec/records.md).
 type Tombstone struct {
-	GVK                GVK    `json:",inline"`
-	Name               string `json:"name"`
-	QualifiedName      string `json:"qualifiedName"`
-	UID                string `json:"uid"`
-	DeletionGeneration int64  `json:"deletionGeneration"`
+	GVK                resource.GVK `json:",inline"`
+	Name               string       `json:"name"`
+	QualifiedName      string       `json:"qualifiedName"`
+	UID                string       `json:"uid"`
+	DeletionGeneration int64        `json:"deletionGeneration"`
 	// Partition is the partition of the resource, or of the root resource that owned it. It is "" for none.
 	Partition string `json:"partition,omitzero"`
 	// EffectLeaseRef is the branch of the lease that the teardown held, "" for none.
@@ -27,7 +28,7 @@ func DecodeTombstone(file string, data []byte) (*Tombstone, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkLocalName(file, n, "name", "resource"); err != nil {
+	if err := resource.CheckLocalName(file, n, "name", "resource"); err != nil {
 		return nil, err
 	}
 	return document.As[*Tombstone](n.Get("resource")), nil
@@ -35,7 +36,7 @@ func DecodeTombstone(file string, data []byte) (*Tombstone, error) {
 
 // Path returns the tombstone's path on the desired branch.
 func (t *Tombstone) Path() string {
-	return fmt.Sprintf("%s/%s/%s/%s.json", TombstonesPath, t.GVK, t.QualifiedName, t.UID)
+	return fmt.Sprintf("%s/%s/%s/%s.json", resource.TombstonesPath, t.GVK, t.QualifiedName, t.UID)
 }
 
 // Encode writes the file.
@@ -46,18 +47,18 @@ func (t *Tombstone) Encode() ([]byte, error) {
 var tombstoneShape = shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("ResourceIncarnationTombstone"), ""),
 	shape.Required("resource", shape.Object("",
-		shape.Required("apiVersion", shape.Text(nonEmpty), ""),
-		shape.Required("kind", shape.Text(nonEmpty), ""),
-		shape.Required("name", shape.Text(localName), ""),
-		shape.Required("uid", shape.Text(identifier), ""),
+		shape.Required("apiVersion", shape.Text(resource.NonEmptyRule), ""),
+		shape.Required("kind", shape.Text(resource.NonEmptyRule), ""),
+		shape.Required("name", shape.Text(resource.NameRule), ""),
+		shape.Required("uid", shape.Text(resource.IdentifierRule), ""),
 		shape.Required("deletionGeneration", shape.Integer(0, 1), ""),
-		shape.Required("qualifiedName", shape.Text(qualifiedName), ""),
-		shape.Omitted("partition", shape.OrNull(shape.Text(identifier)), ""),
-		shape.Required("effectLeaseRef", shape.OrNull(shape.Text(nonEmpty)), "")), ""))
+		shape.Required("qualifiedName", shape.Text(resource.QualifiedNameRule), ""),
+		shape.Omitted("partition", shape.OrNull(shape.Text(resource.IdentifierRule)), ""),
+		shape.Required("effectLeaseRef", shape.OrNull(shape.Text(resource.NonEmptyRule)), "")), ""))
 
 // UnitOfTombstone returns the Unit of a tombstone path.
 func UnitOfTombstone(path string) (name string, ok bool) {
-	below, ok := strings.CutPrefix(path, TombstonesPath+"/"+UnitAPI+"/")
+	below, ok := strings.CutPrefix(path, resource.TombstonesPath+"/"+resource.UnitAPI+"/")
 	if !ok {
 		return "", false
 	}

@@ -1,13 +1,14 @@
-package resource
+package records
 
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
 // An OpaqueRoot preserves an unreadable desired Unit, so that its resources are not forgotten (docs/spec/records.md).
 type OpaqueRoot struct {
-	Metadata Metadata
+	Metadata resource.Metadata
 	// Payload is the document as it was.
 	Payload *document.Node
 }
@@ -18,13 +19,14 @@ func DecodeOpaqueRoot(file string, data []byte) (*OpaqueRoot, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkMetadata(file, n.Get("metadata")); err != nil {
+	metadata, err := resource.MetadataFromNode(file, n.Get("metadata"))
+	if err != nil {
 		return nil, err
 	}
-	return &OpaqueRoot{metadataOf(n.Get("metadata")), n.Get("payload")}, nil
+	return &OpaqueRoot{metadata, n.Get("payload")}, nil
 }
 
-func (o *OpaqueRoot) node(metadata Metadata) *document.Node {
+func (o *OpaqueRoot) node(metadata resource.Metadata) *document.Node {
 	return document.NewMap(schemaOne, controlKind("OpaqueCleanupRoot"),
 		document.NewField("metadata", metadata.Node()), document.NewField("payload", o.Payload))
 }
@@ -43,5 +45,5 @@ func (o *OpaqueRoot) Digest() string {
 
 var opaqueShape = shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("OpaqueCleanupRoot"), ""),
-	shape.Required("metadata", desiredMetadata(localName), ""),
+	shape.Required("metadata", resource.DesiredMetadataShape(resource.NameRule), ""),
 	shape.Required("payload", shape.AnyObject, ""))

@@ -1,12 +1,15 @@
-package resource
+// Package records encodes and decodes the control files: the hidden records of the controller below .gitopsctr/ on an environment's branches,
+// such as attempts, leases and tombstones (docs/spec/records.md). It knows no Git and decides nothing.
+//
+// A control file has the form {schema: 1, kind, …}, and no published schema. It is written as JSON whatever the Project's format, opaque
+// cleanup roots excepted. The documents that have an apiVersion, which include Receipts and Artifacts, are in package resource.
+package records
 
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
-
-// Control files are the hidden records of the controller: {schema: 1, kind, …}. They are written as JSON whatever the Project's format,
-// opaque cleanup roots excepted (docs/spec/documents.md).
 
 // decodeControl reads, checks and completes a control file.
 func decodeControl(file string, data []byte, s *shape.Shape) (*document.Node, error) {
@@ -27,7 +30,7 @@ func decodeRecord[T any](file string, data []byte, s *shape.Shape) (*T, error) {
 		return nil, err
 	}
 	if n.Has("unitName") {
-		if err := checkLocalName(file, n, "unitName"); err != nil {
+		if err := resource.CheckLocalName(file, n, "unitName"); err != nil {
 			return nil, err
 		}
 	}

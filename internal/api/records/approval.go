@@ -1,8 +1,9 @@
-package resource
+package records
 
 import (
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
@@ -52,8 +53,8 @@ func (a *Approval) LevelOf(units []string) int {
 var approvalShape = shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("ChangeApproval"), ""),
 	shape.Required("covers", shape.OneOf("chain"), ""),
-	shape.Required("sourceRevision", shape.Text(objectID), ""),
-	shape.Optional("observedRevision", shape.OrNull(shape.Text(objectID)), ""),
-	shape.Optional("files", shape.OrNull(shape.List(shape.Text(sourcePath))), ""),
+	shape.Required("sourceRevision", shape.Text(resource.ObjectIDRule), ""),
+	shape.Optional("observedRevision", shape.OrNull(shape.Text(resource.ObjectIDRule)), ""),
+	shape.Optional("files", shape.OrNull(shape.List(shape.Text(resource.SourcePathRule))), ""),
 	shape.Optional("partition", shape.OrNull(shape.AnyText), ""),
-	shape.Required("levels", shape.List(shape.List(shape.Text(qualifiedName))), ""))
+	shape.Required("levels", shape.List(shape.List(shape.Text(resource.QualifiedNameRule))), ""))

@@ -1,9 +1,10 @@
-package resource
+package records
 
 import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
@@ -28,7 +29,7 @@ func DecodeTeardownEvidence(file string, data []byte) (*TeardownEvidence, error)
 
 // Path returns the evidence's path on the observed branch.
 func (e *TeardownEvidence) Path() string {
-	return fmt.Sprintf("%s/%s/%s.%d.json", TeardownsPath, e.QualifiedName, e.UID, e.DeletionGeneration)
+	return fmt.Sprintf("%s/%s/%s.%d.json", resource.TeardownsPath, e.QualifiedName, e.UID, e.DeletionGeneration)
 }
 
 // Encode writes the file.
@@ -42,10 +43,10 @@ func (e *TeardownEvidence) Encode() ([]byte, error) {
 
 var teardownShape = shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("UnitTeardownEvidence"), ""),
-	shape.Required("unitName", shape.Text(localName), ""),
-	shape.Required("qualifiedName", shape.Text(qualifiedName), ""),
-	shape.Required("uid", shape.Text(identifier), ""),
+	shape.Required("unitName", shape.Text(resource.NameRule), ""),
+	shape.Required("qualifiedName", shape.Text(resource.QualifiedNameRule), ""),
+	shape.Required("uid", shape.Text(resource.IdentifierRule), ""),
 	shape.Required("deletionGeneration", shape.Integer(0, 1), ""),
-	shape.Required("desiredRevision", shape.Text(objectID), ""),
-	shape.Required("effectLeaseRef", shape.OrNull(shape.Text(nonEmpty)), ""),
+	shape.Required("desiredRevision", shape.Text(resource.ObjectIDRule), ""),
+	shape.Required("effectLeaseRef", shape.OrNull(shape.Text(resource.NonEmptyRule)), ""),
 	shape.Default("details", shape.AnyObject, document.NewMap(), ""))
