@@ -156,3 +156,6 @@ func declared(pointer string, tokens, names []string, otherwise string) error {
 	}
 	return &document.PointerError{Pointer: pointer, Token: tokens[1], Index: 1, Reason: otherwise + " " + listed}
 }
+
+// HasPrepare reports whether Units of a kind accept spec.prepare.
+func HasPrepare(kind string) bool { return shapesOf(kind).authored.Field("prepare") != nil }

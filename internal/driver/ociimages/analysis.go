@@ -3,10 +3,16 @@ package ociimages
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
+	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/imageref"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/dockerfile"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
@@ -138,4 +144,78 @@ func unpinnedNote(bases []dockerfile.Base) string {
 		names = append(names, base.String())
 	}
 	return "a newer " + strings.Join(names, ", ") + " builds no new image: tags are mutable"
+}
+
+// publishedImages returns the registry targets whose repository is no reference.
+func (s *spec) publishedImages() (images []driver.PublishedImage) {
+	if s.Publish == nil {
+		return nil
+	}
+	for _, target := range s.Publish.Targets {
+		if target.Value.Repository != "" {
+			images = append(images, driver.PublishedImage{Repository: shortRepository(target.Value.Repository), Tags: s.Publish.Tags,
+				Selector: "name: containers, apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, " +
+					"pointer: /images/" + document.PointerToken(target.Name) + "/uri"})
+		}
+	}
+	return images
+}
+
+// baseImages describes the unpinned bases of the Dockerfile in file.
+func baseImages(file string, bases []dockerfile.Base) (images []driver.BaseImage) {
+	for _, base := range bases {
+		image := imageref.Parse(base.Text)
+		if image.Name == base.Text {
+			image.Tag = "latest"
+		}
+		images = append(images, driver.BaseImage{Repository: shortRepository(image.Name), Tag: image.Tag,
+			Shown: file + ": " + base.String(), Pointer: "/build/dockerfile",
+			Follow: func(producer, reference string) string { return followBaseFix(base, producer, reference) }})
+	}
+	return images
+}
+
+var (
+	dockerHub     = regexp.MustCompile(`^(?:(?:index\.|registry-1\.)?docker\.io/)?(?:library/)?`)
+	nonIdentifier = regexp.MustCompile(`\W+`)
+)
+
+// shortRepository returns the one spelling of a repository that leaves out Docker Hub's defaults.
+func shortRepository(repository string) string { return dockerHub.ReplaceAllString(repository, "") }
+
+// followBaseFix returns the edits that pass a producer's image to a FROM instruction.
+func followBaseFix(base dockerfile.Base, producer, reference string) string {
+	if base.Argument != "" {
+		return fmt.Sprintf("set in build.args: %s: %s", base.Argument, reference)
+	}
+	argument := "BASE_" + strings.ToUpper(nonIdentifier.ReplaceAllString(producer, "_"))
+	return fmt.Sprintf(`add "ARG %[1]s" before the first FROM, replace the image with ${%[1]s}, and set in build.args: %[1]s: %[2]s`, argument, reference)
+}
+
+// missingFiles names the files that the Dockerfile copies and the context lacks, or returns nil. Usually an earlier step of the
+// team's old job compiled them.
+func missingFiles(tree fs.FS, build *buildSpec) *driver.Error {
+	files := build.files()
+	fromFile, _ := readSettings(tree, files.dockerfile) // Analyze reports an invalid file
+	for _, arg := range fromFile.Args {
+		name, value, _ := strings.Cut(arg, "=")
+		files.arguments[name] = cmp.Or(files.arguments[name], value)
+	}
+	inputs, _ := files.readInputs(tree) // the build reports an invalid Dockerfile
+	ignored := ignoreRules(tree, files)
+	isSent := func(name string) bool { return isDir(tree, name) || !ignored(name) } // an ignored directory may have exceptions
+	inContext := func(pattern string) bool {
+		matches, _ := fs.Glob(tree, path.Join(files.context, pattern)) // the build reports an invalid pattern
+		return slices.ContainsFunc(matches, isSent)
+	}
+	var names []string
+	for _, source := range inputs.Missing(cmp.Or(build.Target, fromFile.Target), inContext) {
+		names = append(names, fmt.Sprintf("%s (line %d)", source.Text, source.Line))
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return &driver.Error{Op: "read " + files.dockerfile, Pointer: "/build/dockerfile",
+		Detail: fmt.Sprintf("%s copies %s, which the build context %q lacks", files.dockerfile, wording.Some(names, 5), files.context),
+		Fix:    "add the commands that create the files to spec.prepare, or check build.context, .gitignore and .dockerignore"}
 }

@@ -4,6 +4,12 @@ import (
 	"context"
 	"strings"
 
+	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/partial"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
+
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -113,4 +119,84 @@ func (p *publisher) artifact() containers {
 		images.add(cluster.Name, p.spec.Local)
 	}
 	return images
+}
+
+// load imports the image into a kind or minikube cluster. It uses an archive, so the image need not be in a Docker engine.
+func (s *session) load(ctx context.Context, img *image, target localTarget) error {
+	if err := s.writeArchive(img); err != nil {
+		return err
+	}
+	s.access.Logf("LOAD    %s into %s", s.spec.Local, target)
+	c := s.command("kind load", "kind", "load", "image-archive", img.archive, "--name", target.Cluster)
+	if target.Type == "minikube" {
+		c = s.command("minikube image load", "minikube", "--profile", target.Cluster, "image", "load", img.archive)
+	}
+	c.Install = "install " + c.Path + ", or remove the target " + target.Name
+	return c.Run(ctx)
+}
+
+// writeArchive writes the image to a file in the format of docker save and sets img.archive, unless it is set already.
+func (s *session) writeArchive(img *image) error {
+	if img.archive != "" {
+		return nil
+	}
+	fail := func(err error) error {
+		return &driver.Error{Op: "write an archive of the image", Detail: s.access.Redact(err.Error()), Err: err}
+	}
+	single, err := img.single()
+	if err != nil {
+		return fail(err)
+	}
+	tag, err := name.NewTag(s.spec.Local)
+	if err != nil {
+		return fail(err)
+	}
+	path := s.temp("archive.tar")
+	if err := tarball.WriteToFile(path, tag, single); err != nil {
+		return fail(err)
+	}
+	img.archive = path
+	return nil
+}
+
+// pushWithManifests pushes an image or an index, and then each manifest that the index lists. remote.Push alone skips an index
+// that the registry has, even if a retention job has deleted its manifests.
+func pushWithManifests(ref name.Reference, content remote.Taggable, options []remote.Option) error {
+	if err := remote.Push(ref, content, options...); err != nil {
+		return err
+	}
+	children, err := childrenOf(content)
+	if err != nil {
+		return err
+	}
+	for _, child := range children {
+		manifest, isManifest := child.(remote.Taggable)
+		if !isManifest {
+			continue
+		}
+		digest, err := child.Digest()
+		if err != nil {
+			return err
+		}
+		if err := pushWithManifests(ref.Context().Digest(digest.String()), manifest, options); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// childrenOf returns the entries of a built or copied index, and none for an image.
+func childrenOf(content remote.Taggable) ([]partial.Describable, error) {
+	if index, ok := content.(v1.ImageIndex); ok {
+		return partial.Manifests(index)
+	}
+	copied, ok := content.(*remote.Descriptor)
+	if !ok || !copied.MediaType.IsIndex() {
+		return nil, nil
+	}
+	index, err := copied.ImageIndex()
+	if err != nil {
+		return nil, err
+	}
+	return partial.Manifests(index)
 }

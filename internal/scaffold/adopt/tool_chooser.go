@@ -5,6 +5,7 @@ import (
 	"maps"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -168,4 +169,95 @@ func (c *toolChooser) pinsIn(dir string) pins {
 	}
 	c.pinsByDir[dir] = found
 	return found
+}
+
+const noteConflictingPins = "the repository pins different tools or versions. " +
+	"Check tool and version in the Units, which override the version files, or make the pins agree"
+
+// reportConflicts notes the pins that contradict the tool or the versions with which an instance will run. pinned are its nearest pins.
+func (c *toolChooser) reportConflicts(in *instance, pinned pins) {
+	sources := []evidence{pinned.versionFiles, pinned.overridden, pinned.mise, c.installs}
+	conflicts := conflictingTools(in.tool, sources)
+	if in.tool != "" {
+		conflicts = append(conflicts, conflictingVersions(in.tool, cmp.Or(in.version, pinned.versionFiles.version(in.tool)), sources)...)
+	}
+	if in.inPlace() {
+		used := cmp.Or(in.terragruntPin, pinned.versionFiles.version(terragruntProgram))
+		conflicts = append(conflicts, conflictingVersions(terragruntProgram, used, sources)...)
+	}
+	if len(conflicts) > 0 {
+		in.remarks.Add(noteConflictingPins, in.place(conflicts...))
+	}
+}
+
+// conflictingTools describes a source that names only the other one of Terraform and OpenTofu.
+func conflictingTools(used program, sources []evidence) []string {
+	for _, source := range sources {
+		if other := source.tool(); other != "" && other != used {
+			return []string{string(used) + ", not " + string(other)}
+		}
+	}
+	return nil
+}
+
+// conflictingVersions describes the versions of the sources that lack the one that is used. A source that has it among others agrees,
+// because CI may install a version for each root.
+func conflictingVersions(p program, used string, sources []evidence) []string {
+	var others []string
+	for _, source := range sources {
+		versions := source[p]
+		if p != terragruntProgram {
+			versions = slices.Concat(versions, source[eitherProgram])
+		}
+		if !slices.Contains(versions, used) {
+			others = append(others, versions...)
+		}
+	}
+	others = slices.Compact(slices.Sorted(slices.Values(others)))
+	switch {
+	case used == "" && len(others) > 1:
+		return []string{string(p) + " " + strings.Join(others, " or ")}
+	case used != "" && len(others) > 0:
+		return []string{string(p) + " " + used + ", not " + strings.Join(others, " or ")}
+	}
+	return nil
+}
+
+const (
+	noteRequiredVersion     = "the module requires this version, but the Unit is not pinned to it. Set terraform.tool and terraform.version"
+	noteRequiredOfTerraform = "required_version in a .tf file is no pin, because OpenTofu 1.12 and later ignore it. " +
+		"Check the version that runs, which terraform.version or .opentofu-version chooses"
+)
+
+// exactConstraint matches a constraint that allows one version, and captures MAJOR.MINOR and the rest.
+var exactConstraint = regexp.MustCompile(`(?:^|,)\s*=?\s*v?(\d+\.\d+)(\.\d+(?:-[0-9A-Za-z.]+)?)?\s*(?:,|$)`)
+
+// followRequiredVersion pins the exact version that an instance's module requires, if it is a release of the instance's tool and nothing
+// else pins that. It notes a required version with which the instance may not run.
+func (in *instance) followRequiredVersion(versionFiles evidence) {
+	ofTofu := onlyVersion(slices.Concat(in.module.CompatibleTofuVersions, in.module.RequiredTofuVersions))
+	required := cmp.Or(ofTofu, onlyVersion(in.module.RequiredVersions))
+	if required == "" {
+		return
+	}
+	isAmbiguous := in.tool == openTofuProgram && ofTofu == ""
+	if in.tool != "" && !isAmbiguous && !versionFiles.mentions(in.tool) {
+		in.version = cmp.Or(in.version, required)
+	}
+	switch {
+	case cmp.Or(in.version, versionFiles.version(in.tool)) == required:
+	case isAmbiguous:
+		in.remarks.Add(noteRequiredOfTerraform, in.place(required))
+	default:
+		in.remarks.Add(noteRequiredVersion, in.place(required))
+	}
+}
+
+// onlyVersion returns the version that one of the constraints demands exactly, or "".
+func onlyVersion(constraints []string) string {
+	match := exactConstraint.FindStringSubmatch(strings.Join(constraints, ","))
+	if match == nil {
+		return ""
+	}
+	return match[1] + cmp.Or(match[2], ".0")
 }

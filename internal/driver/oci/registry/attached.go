@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 
 	"github.com/google/go-containerregistry/pkg/name"
@@ -14,6 +15,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // An Attached is an OCI referrer: a document that names an image as its subject.
@@ -139,4 +141,55 @@ func (s *Session) readAttached(ctx context.Context, r Repository, name name.Dige
 	}
 	a.Content, err = io.ReadAll(io.LimitReader(from, maxAttachedSize))
 	return a, errors.Join(err, from.Close())
+}
+
+// Referrers returns the stored manifests that refer to an image, and those that refer to them in turn, such as the signature of an SBOM.
+// Each follows its subject. Their blobs are read only when they are pushed.
+func (s *Session) Referrers(ctx context.Context, r Repository, digest string) (found []*remote.Descriptor, _ error) {
+	op := "read the referrers of " + r.At(digest)
+	read := 0
+	for subjects := []string{digest}; len(subjects) > 0; subjects = subjects[1:] {
+		listed, err := s.listReferrers(ctx, r, subjects[0])
+		if err != nil {
+			return nil, s.Error(op, r, err)
+		}
+		if read += len(listed); read > maxAttached {
+			return nil, tooManyReferrers(op)
+		}
+		for _, d := range listed {
+			stored, err := remote.Get(r.Digest(d.Digest.String()), s.Remote(ctx, r)...)
+			if err != nil {
+				return nil, s.Error(op, r, err)
+			}
+			if refersTo(stored.Manifest, subjects[0]) { // without the referrers API, the list is an ordinary index, which may name anything
+				found = append(found, stored)
+				subjects = append(subjects, d.Digest.String())
+			}
+		}
+	}
+	return found, nil
+}
+
+// listReferrers returns the registry's list of the direct referrers of a manifest.
+func (s *Session) listReferrers(ctx context.Context, r Repository, digest string) ([]v1.Descriptor, error) {
+	index, err := remote.Referrers(r.Digest(digest), s.Remote(ctx, r)...)
+	if err != nil {
+		return nil, err
+	}
+	list, err := index.IndexManifest()
+	if err != nil {
+		return nil, err
+	}
+	return list.Manifests, nil
+}
+
+// refersTo reports whether a manifest has a digest as its subject.
+func refersTo(manifest []byte, digest string) bool {
+	var m v1.Manifest
+	return json.Unmarshal(manifest, &m) == nil && m.Subject != nil && m.Subject.Digest.String() == digest
+}
+
+func tooManyReferrers(op string) error {
+	return &driver.Error{Op: op, Detail: fmt.Sprintf("there are more than %d documents of this kind", maxAttached),
+		Fix: "delete the unused ones from the registry"}
 }
