@@ -67,9 +67,9 @@ var onlyFor = map[string][]string{
 	module + "/schemas":                               {"api/resource", "cmd/cli"},
 	"github.com/go-git/go-git":                        {"git"},
 	"github.com/go-git/go-billy":                      {"git"},
-	"github.com/hashicorp/hcl":                        {"driver/terraform/config", "driver/terraform/config/terragrunt"},
+	"github.com/hashicorp/hcl":                        {"driver/terraform/config", "driver/terraform/terragrunt/tgconfig"},
 	"github.com/hashicorp/terraform-config-inspect":   {"driver/terraform/config"},
-	"github.com/zclconf/go-cty":                       {"driver/terraform/config", "driver/terraform/config/terragrunt"},
+	"github.com/zclconf/go-cty":                       {"driver/terraform/config", "driver/terraform/terragrunt/tgconfig"},
 	"github.com/google/go-github":                     {"forge"},
 	"github.com/sethvargo/go-githubactions":           {"cmd/action", "report"}, // annotations are written by both
 	module + "/internal/base/hosttest":                {"tests"},

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -52,7 +52,7 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	s.planDeployment = func(ctx context.Context) (*plans.Plan, error) { return s.planner.plan(ctx, planMode{}) }
 	if err := s.prepare(ctx); err != nil {
 		if spec.Terraform.Terragrunt != nil {
-			err = s.judgeTerragruntError(op, err, terragrunt.StandIns{})
+			err = s.judgeTerragruntError(op, err, tgrun.StandIns{})
 		}
 		return result, driver.Uninitialized(err)
 	}

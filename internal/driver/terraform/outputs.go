@@ -16,9 +16,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // An observer reads the outputs that the Unit lists in terraform.observeOutputs. These "observed" outputs are committed to Git in the
@@ -47,7 +47,7 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 	}
 	var names []string
 	for _, e := range entries {
-		mayOptIn := config.IsNativeFile(e.Name()) || e.Name() == static.ConfigFile || e.Name() == static.StackFile
+		mayOptIn := config.IsNativeFile(e.Name()) || e.Name() == tgconfig.ConfigFile || e.Name() == tgconfig.StackFile
 		if !e.Type().IsRegular() || !mayOptIn {
 			continue
 		}
@@ -69,9 +69,9 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 func (ob *observer) checkObservable(p *plans.Plan) error {
 	optInFile := "a .tf file"
 	if settings := ob.cli.spec.Terraform; settings.generatedUnit() != "" {
-		optInFile = static.StackFile
+		optInFile = tgconfig.StackFile
 	} else if settings.Terragrunt != nil {
-		optInFile = static.ConfigFile
+		optInFile = tgconfig.ConfigFile
 	}
 	for i, name := range ob.names {
 		if _, ok := p.Declared[name]; !ok {

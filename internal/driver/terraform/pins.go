@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
 // A pinning installs the versions of driver.Unit.Pins in the working directory of one session, and then checks what init has made of them.
@@ -20,7 +20,7 @@ import (
 type pinning struct {
 	cli *cli
 	// download is set if the root module is remote.
-	download *terragrunt.Download
+	download *tgrun.Download
 	pins     driver.Pins
 
 	// exchanges has the attempt for each module that differed from its pin, by the path of its call.
@@ -56,7 +56,7 @@ func (s *session) installPins(ctx context.Context, extra []string) (output strin
 		if err := s.cli.detectEarlyVariables(ctx, s.driver.tools); err != nil {
 			return "", err
 		}
-		if output, err := p.installModules(ctx, terragrunt.ParseArguments(extra).Variables); err != nil {
+		if output, err := p.installModules(ctx, tgrun.ParseArguments(extra).Variables); err != nil {
 			return output, err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -71,7 +71,7 @@ func (s *session) gaps() planGaps {
 		g.variables = append(g.variables, input.Name)
 	}
 	for _, substitute := range s.resolution.Substitutes {
-		g.madeUp = g.madeUp || substitute.Kind != terragrunt.Old
+		g.madeUp = g.madeUp || substitute.Kind != tgrun.Old
 	}
 	for _, v := range s.cli.module.Variables { // a secret that the job of a pull request does not get is empty
 		value, set := driver.Lookup(s.cli.options.Env, "TF_VAR_"+v.Name)

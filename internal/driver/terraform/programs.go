@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // Programs implements driver.ProgramLister. It returns the tool that the Unit needs in PATH, or none if the Unit pins a version, which
@@ -68,11 +68,11 @@ func (d *Driver) programUses(tree driver.Tree, spec spec) (uses []driver.Program
 // terragruntProgramUses returns the uses in the files that Terragrunt reads for the Unit with its source in dir, and the directories of
 // its local modules.
 func (d *Driver) terragruntProgramUses(tree driver.Tree, spec spec, dir string) (uses []driver.ProgramUse, modules []string) {
-	unit, err := readUnit(static.NewReader(tree, &d.modules), dir, path.Join(dir, spec.Terraform.generatedUnit()), spec.envByName())
+	unit, err := readUnit(tgconfig.NewReader(tree, &d.modules), dir, path.Join(dir, spec.Terraform.generatedUnit()), spec.envByName())
 	if err != nil {
 		return nil, nil // the run reports it
 	}
-	stack := path.Join(dir, static.StackFile)
+	stack := path.Join(dir, tgconfig.StackFile)
 	if unit.Module == "" {
 		uses = append(uses, driver.ProgramUse{File: cmp.Or(unit.Config, stack), Cause: config.RemoteModule})
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -31,7 +31,7 @@ type remoteModule struct {
 var exactRegistrySource = regexp.MustCompile(`^tfr://.*[?&]version=v?\d+\.\d+\.\d+[\w.+-]*(&|$)`)
 
 // remoteModules returns the remote modules of the working directory by the path of their calls. One that is no clone has no Commit.
-func (c *cli) remoteModules(download *terragrunt.Download) (map[string]remoteModule, error) {
+func (c *cli) remoteModules(download *tgrun.Download) (map[string]remoteModule, error) {
 	listed, err := config.InstalledModules(c.dir, c.dataDir())
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func checkedOut(dir string) string {
 //
 // A digest covers the directory of a module and those of the local modules that it calls. It omits the rest of their repository, so
 // that a commit to another module there does not change it.
-func resolvedModules(installed map[string]config.InstalledModule, download *terragrunt.Download) (_ map[string]string, err error) {
+func resolvedModules(installed map[string]config.InstalledModule, download *tgrun.Download) (_ map[string]string, err error) {
 	versions := map[string]string{}
 	digests := map[string]map[string]string{} // by the key of a remote module, and then by the rest of a module's key
 	for _, m := range installed {

@@ -22,7 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -152,7 +152,7 @@ func (f *cacheFixture) expectStarts(want ...string) {
 // fresh returns the Unit as in a new checkout, and resets the logs.
 func (f *cacheFixture) fresh() driver.Unit {
 	f.t.Helper()
-	for _, path := range []string{f.starts, ".terraform", tools.LockFile, terragrunt.CacheDir} {
+	for _, path := range []string{f.starts, ".terraform", tools.LockFile, tgrun.CacheDir} {
 		if err := os.RemoveAll(platform.Absolute(f.Module, path)); err != nil {
 			f.t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -39,13 +39,13 @@ type session struct {
 	// initialized identifies the module of a Terragrunt unit as init left it, before any hook could change it.
 	initialized schemacache.Fingerprint
 	// download is set if the root module of a Terragrunt unit is remote.
-	download *terragrunt.Download
+	download *tgrun.Download
 	// pinning is set by the first init.
 	pinning *pinning
 	// pin is the tool that the Unit, the run or a version file asks for.
 	pin tools.Pin
 	// resolution describes the substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.
-	resolution terragrunt.Resolution
+	resolution tgrun.Resolution
 	// hookPrepares is set if a hook of Terragrunt runs before the plan. Like spec.prepare, it may look up resources.
 	hookPrepares bool
 	// relayedErr is the error of the last command that the session has run for Terragrunt, or nil.

@@ -4,7 +4,7 @@
 // providers dominates the run time, so commands that cannot add information are skipped. Values that the tool marks as
 // sensitive stay inside the session. The package knows nothing about Git or how results are published.
 //
-// For a Terragrunt unit, the same session runs where Terragrunt would start terraform; see package terragrunt.
+// For a Terragrunt unit, the same session runs where Terragrunt would start terraform; see package tgrun.
 package terraform
 
 import (
@@ -25,7 +25,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -65,7 +65,7 @@ type Options struct {
 type Driver struct {
 	options    Options
 	tools      *tools.Finder
-	terragrunt terragrunt.Finder
+	terragrunt tgrun.Finder
 	modules    config.Reader
 	providers  *providercache.Caches
 	// dataDir serializes whole operations when the user's TF_DATA_DIR is one directory for all Units.
@@ -85,7 +85,7 @@ func New(o Options) *Driver {
 		o.HTTPClient = &http.Client{}
 	}
 	return &Driver{
-		options: o, terragrunt: terragrunt.Finder{Installer: o.Releases}, dataDir: semaphore.NewWeighted(1),
+		options: o, terragrunt: tgrun.Finder{Installer: o.Releases}, dataDir: semaphore.NewWeighted(1),
 		tools: tools.NewFinder(tools.Options{Env: o.Env, Tool: o.Tool, TerraformVersion: o.TerraformVersion, TofuVersion: o.TofuVersion,
 			Installer: o.Installer}),
 		providers: providercache.New(o.PluginCacheDir, o.Cache),

@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -31,7 +31,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	}
 	unit, err := s.openTerragrunt(ctx, dir, op.purpose)
 	if err != nil {
-		return s.judgeTerragruntError(op, err, terragrunt.StandIns{})
+		return s.judgeTerragruntError(op, err, tgrun.StandIns{})
 	}
 	defer unit.Close()
 	if err := s.runTerragrunt(ctx, op, unit, dir, work); err != nil {
@@ -41,7 +41,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 }
 
 // runTerragrunt is throughTerragrunt for an opened unit. dir is source.path with symbolic links resolved.
-func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragrunt.Unit, dir string, work func() error) error {
+func (s *session) runTerragrunt(ctx context.Context, op operation, unit *tgrun.Unit, dir string, work func() error) error {
 	c := s.cli
 	if err := s.generateStacks(ctx, unit, dir, op.purpose); err != nil {
 		s.redactDecryptedFiles(ctx, dir)
@@ -71,7 +71,7 @@ func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragr
 		c.varFiles[i] = platform.Absolute(c.sourceDir, file)
 	}
 	warned := slices.Clip(s.warned)
-	return unit.Run(ctx, terragrunt.Operation{Args: op.command,
+	return unit.Run(ctx, tgrun.Operation{Args: op.command,
 		Init: func(call relay.Call) error {
 			s.sortReads(rendered.NamedBeforeInit()...) // Terragrunt has just copied the source
 			s.relayedErr = s.initAt(ctx, call)
@@ -87,7 +87,7 @@ func (s *session) runTerragrunt(ctx context.Context, op operation, unit *terragr
 
 // render evaluates the unit's configuration, and separates the files that this reads, for example in run_cmd, from Terragrunt's copies.
 // The copy of a dependency's source hides those reads. Terragrunt makes it only once, so a second evaluation shows them.
-func (s *session) render(ctx context.Context, unit *terragrunt.Unit) (terragrunt.Config, error) {
+func (s *session) render(ctx context.Context, unit *tgrun.Unit) (tgrun.Config, error) {
 	rendered, err := unit.Render(ctx, plannedOutputs(s.unit))
 	if err != nil || !s.sortReads() {
 		return rendered, err
@@ -102,13 +102,13 @@ func (s *session) sortReads(named ...string) (hasCopied bool) {
 }
 
 // workAt runs work where Terragrunt would run the terraform command, with the arguments that Terragrunt added to the call.
-func (s *session) workAt(ctx context.Context, call relay.Call, command string, unit *terragrunt.Unit, rendered terragrunt.Config,
+func (s *session) workAt(ctx context.Context, call relay.Call, command string, unit *tgrun.Unit, rendered tgrun.Config,
 	work func() error) error {
 	c := s.cli
 	c.enter(call)
 	var planFile string
 	if command == "plan" || command == "apply" || command == "destroy" {
-		arguments := terragrunt.ParseArguments(call.Args)
+		arguments := tgrun.ParseArguments(call.Args)
 		planFile = arguments.Out
 		c.useExtraArguments(command, arguments)
 	} else {
@@ -140,12 +140,12 @@ func (s *session) initAt(ctx context.Context, call relay.Call) error {
 // planThroughTerragrunt creates the plan of a deployment for a unit that has hooks or extra_arguments for plan but not for apply.
 // Terragrunt uses those only for "terragrunt plan", so this function starts that command as well. The "terragrunt apply" of the
 // deployment waits meanwhile, and apply is its pending call to terraform.
-func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Unit, apply relay.Call) (p *plans.Plan, err error) {
+func (s *session) planThroughTerragrunt(ctx context.Context, unit *tgrun.Unit, apply relay.Call) (p *plans.Plan, err error) {
 	c := s.cli
 	applyEnv := c.env
 	applyLockTimeout := c.extra.lockTimeout
 	s.sortReads() // Terragrunt copies the source again if a hook has changed it
-	err = unit.Run(ctx, terragrunt.Operation{Args: []string{"plan"},
+	err = unit.Run(ctx, tgrun.Operation{Args: []string{"plan"},
 		Init: func(call relay.Call) error {
 			s.sortReads()
 			return s.initAt(ctx, call)
@@ -154,7 +154,7 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Un
 			s.sortReads()
 			call.Env = driver.Overrides(call.Env).Apply(apply.Env)
 			c.enter(call)
-			arguments := terragrunt.ParseArguments(call.Args).Including(terragrunt.ParseArguments(apply.Args))
+			arguments := tgrun.ParseArguments(call.Args).Including(tgrun.ParseArguments(apply.Args))
 			c.useExtraArguments("plan", arguments)
 			s.openSchemaCache(ctx)
 			if p, err = s.planner.plan(ctx, planMode{}); err != nil {
@@ -174,7 +174,7 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Un
 
 // openTerragrunt selects the tool and the Terragrunt program, and opens the Terragrunt unit. dir is source.path with symbolic links
 // resolved. The caller closes the result.
-func (s *session) openTerragrunt(ctx context.Context, dir string, p purpose) (*terragrunt.Unit, error) {
+func (s *session) openTerragrunt(ctx context.Context, dir string, p purpose) (*tgrun.Unit, error) {
 	c := s.cli
 	tree := os.DirFS(s.unit.Checkout.Dir)
 	own := path.Join(dir, s.spec.Terraform.generatedUnit())
@@ -183,15 +183,15 @@ func (s *session) openTerragrunt(ctx context.Context, dir string, p purpose) (*t
 			return nil, err
 		}
 	}
-	pin := terragrunt.Pin{Version: s.spec.Terraform.Terragrunt.Version, From: "spec.terraform.terragrunt.version"}
+	pin := tgrun.Pin{Version: s.spec.Terraform.Terragrunt.Version, From: "spec.terraform.terragrunt.version"}
 	if pin.Version == "" {
-		pin = terragrunt.FindPin(tree, dir)
+		pin = tgrun.FindPin(tree, dir)
 	}
 	program, err := s.driver.terragrunt.Find(ctx, c.env, c.sourceDir, pin)
 	if err != nil {
 		return nil, err
 	}
-	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.Checkout.Dir, Path: own, TempDir: s.unit.TempDir,
+	return tgrun.Open(tgrun.Options{Program: program, Checkout: s.unit.Checkout.Dir, Path: own, TempDir: s.unit.TempDir,
 		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s, p}})
 }
 
@@ -230,7 +230,7 @@ func (c *cli) enter(call relay.Call) {
 	c.maskVariables()
 }
 
-// A relayedTool implements terragrunt.Tool. It provides the session's tool for the calls that Terragrunt makes from hooks, or to read
+// A relayedTool implements tgrun.Tool. It provides the session's tool for the calls that Terragrunt makes from hooks, or to read
 // the outputs of dependencies.
 type relayedTool struct {
 	s       *session
@@ -248,7 +248,7 @@ func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) 
 	}
 	unit := driver.Unit{Checkout: driver.Checkout{Dir: t.s.unit.Checkout.Dir}, TempDir: temp, Log: io.Discard}
 	c := &cli{options: t.s.cli.options, unit: unit, tool: t.s.cli.tool, dir: call.Dir, env: call.Env, module: &config.Module{}}
-	parent, _, _ := strings.Cut(call.Dir, terragrunt.CacheDir)
+	parent, _, _ := strings.Cut(call.Dir, tgrun.CacheDir)
 	c.spec.Source.Revision = t.s.spec.Source.Revision
 	c.spec.Source.Path = strings.TrimPrefix(parent, t.s.unit.Checkout.Dir)
 	if t.purpose == previewing {

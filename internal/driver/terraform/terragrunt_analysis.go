@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -29,15 +29,15 @@ type terragruntAnalyzer struct {
 	own string
 
 	mu     sync.Mutex
-	reader *static.Reader
+	reader *tgconfig.Reader
 }
 
 func (a *analyzer) analyzeTerragrunt() driver.Analysis {
-	out := driver.Analysis{Errors: missingFields(a.subject.Spec), StateFiles: []string{static.ConfigFile}, SettingFiles: a.settingFiles(),
-		Loads: func(name string) bool { return loads(name) || static.IsConfigFile(name) }}
+	out := driver.Analysis{Errors: missingFields(a.subject.Spec), StateFiles: []string{tgconfig.ConfigFile}, SettingFiles: a.settingFiles(),
+		Loads: func(name string) bool { return loads(name) || tgconfig.IsConfigFile(name) }}
 	generated := a.spec.Terraform.generatedUnit()
 	if generated != "" {
-		out.Loads = func(name string) bool { return name == static.StackFile }
+		out.Loads = func(name string) bool { return name == tgconfig.StackFile }
 	}
 	if a.dir = path.Clean(a.spec.Source.Path); a.subject.Tree == nil || !fs.ValidPath(a.dir) {
 		return out
@@ -48,7 +48,7 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	}
 	a.dir = dir
 	t := &terragruntAnalyzer{analyzer: a, env: map[string]string{}, own: path.Join(dir, generated),
-		reader: static.NewReader(a.subject.Tree, &a.driver.modules)}
+		reader: tgconfig.NewReader(a.subject.Tree, &a.driver.modules)}
 	for _, v := range a.spec.Env {
 		t.env[v.Name] = v.Value
 	}
@@ -85,7 +85,7 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 }
 
 // globs returns driver.FileUsage.Globs. The patterns of a local module are no Reads, because a hook may generate their files.
-func (t *terragruntAnalyzer) globs(unit *static.Unit) []string {
+func (t *terragruntAnalyzer) globs(unit *tgconfig.Unit) []string {
 	globs := []string{loadedGlob(t.dir)}
 	if unit.Module == "" {
 		return globs
@@ -95,17 +95,17 @@ func (t *terragruntAnalyzer) globs(unit *static.Unit) []string {
 
 // read reads the unit in dir, and returns an empty description if that fails. If Terragrunt cannot read the unit either, the run
 // reports the error.
-func (t *terragruntAnalyzer) read(source, dir string, env map[string]string) *static.Unit {
+func (t *terragruntAnalyzer) read(source, dir string, env map[string]string) *tgconfig.Unit {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if unit, err := readUnit(t.reader, source, dir, env); err == nil {
 		return unit
 	}
-	return &static.Unit{Dir: dir}
+	return &tgconfig.Unit{Dir: dir}
 }
 
 // readUnit reads the unit in dir. source is the stack that generates it, or else dir itself.
-func readUnit(reader *static.Reader, source, dir string, env map[string]string) (*static.Unit, error) {
+func readUnit(reader *tgconfig.Reader, source, dir string, env map[string]string) (*tgconfig.Unit, error) {
 	if source == dir {
 		return reader.Read(dir, env)
 	}
@@ -113,15 +113,15 @@ func readUnit(reader *static.Reader, source, dir string, env map[string]string) 
 }
 
 // externalInputs returns the includes, modules, data files and version pins outside the unit's directory.
-func (t *terragruntAnalyzer) externalInputs(unit *static.Unit) []driver.Part {
+func (t *terragruntAnalyzer) externalInputs(unit *tgconfig.Unit) []driver.Part {
 	tree := t.subject.Tree
 	parts := t.spec.Terraform.inputs(tree, t.dir, t.own)
 	for _, name := range expand(tree, unit.Files) {
 		parts = append(parts, driver.Part{Path: name, Name: name})
 	}
-	if pin := terragrunt.FindPin(tree, t.dir); t.spec.Terraform.Terragrunt.Version == "" && pin.Version != "" && path.Dir(pin.From) != t.own {
+	if pin := tgrun.FindPin(tree, t.dir); t.spec.Terraform.Terragrunt.Version == "" && pin.Version != "" && path.Dir(pin.From) != t.own {
 		parts = append(parts, driver.Part{Path: pin.From, Name: "the Terragrunt version in " + pin.From,
-			Relevant: func(tree driver.Tree) string { return terragrunt.FindPin(tree, t.dir).Version }})
+			Relevant: func(tree driver.Tree) string { return tgrun.FindPin(tree, t.dir).Version }})
 	}
 	for _, dir := range unit.Dependencies {
 		parts = append(parts, t.stateParts(dir, parts)...)
@@ -130,7 +130,7 @@ func (t *terragruntAnalyzer) externalInputs(unit *static.Unit) []driver.Part {
 }
 
 // soughtInputs implements driver.Analysis.SoughtInputs. If the unit cannot be read, any deleted file may be the cause.
-func (t *terragruntAnalyzer) soughtInputs(unit *static.Unit) []string {
+func (t *terragruntAnalyzer) soughtInputs(unit *tgconfig.Unit) []string {
 	if unreadable := unit.Config == ""; unreadable {
 		return []string{"."}
 	}
@@ -156,7 +156,7 @@ func (t *terragruntAnalyzer) stateParts(dir string, known []driver.Part) (parts 
 		return nil
 	}
 	location := func(tree driver.Tree) string {
-		u, err := static.NewReader(tree, &t.driver.modules).ReadAny(dir, t.env)
+		u, err := tgconfig.NewReader(tree, &t.driver.modules).ReadAny(dir, t.env)
 		if err != nil || u.Backend == nil {
 			return ""
 		}
@@ -183,14 +183,14 @@ func expand(tree fs.FS, patterns []string) (names []string) {
 
 // incidentalFiles returns the files that Terragrunt reads only to find the outputs of dependencies or to generate stacks. They must be
 // in the checkout, but are not inputs of the Unit.
-func (t *terragruntAnalyzer) incidentalFiles(unit *static.Unit) []string {
+func (t *terragruntAnalyzer) incidentalFiles(unit *tgconfig.Unit) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	dependencies := append(linkedUnits(t.subject.Tree, t.subject.Spec), unit.Dependencies...)
 	return unitGraph{t.subject.Tree, t.reader, t.env}.files(t.own, dependencies, map[string]bool{t.dir: t.own != t.dir})
 }
 
-// A checkoutTree adapts the file system of a checkout to config.Tree, so that a static.Reader can read it.
+// A checkoutTree adapts the file system of a checkout to config.Tree, so that a tgconfig.Reader can read it.
 type checkoutTree struct{ fs.FS }
 
 func (t checkoutTree) ReadDir(name string) ([]fs.DirEntry, error) { return fs.ReadDir(t.FS, name) }
@@ -200,7 +200,7 @@ func (checkoutTree) ID(string) string                             { return "" }
 // predictBinary returns the unit's setting terraform_binary, or "" if it is not set or cannot be evaluated statically. Terragrunt
 // cannot be asked yet, because it needs a tool to evaluate the configuration.
 func predictBinary(checkout fs.FS, source, dir string, env []string) string {
-	unit, err := readUnit(static.NewReader(checkoutTree{checkout}, &config.Reader{}), source, dir, driver.Variables(env))
+	unit, err := readUnit(tgconfig.NewReader(checkoutTree{checkout}, &config.Reader{}), source, dir, driver.Variables(env))
 	if err != nil || strings.Contains(unit.Binary, config.Unknown) {
 		return ""
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
 // extraArguments holds the part of Terragrunt's extra_arguments that is passed on the command line, not in TF_CLI_ARGS.
@@ -33,7 +33,7 @@ func (e extraArguments) varFiles() (files []string) {
 
 // useExtraArguments distributes Terragrunt's arguments for plan, apply or destroy over the steps that the driver runs in place of that
 // command. For example, the variables of apply go to the plan step.
-func (c *cli) useExtraArguments(command string, parsed terragrunt.Arguments) {
+func (c *cli) useExtraArguments(command string, parsed tgrun.Arguments) {
 	c.extra.variables = parsed.Variables
 	c.extra.lockTimeout = slices.ContainsFunc(parsed.Plan, func(flag string) bool { return strings.HasPrefix(flag, "-lock-timeout=") })
 	add := func(step string, flags []string) {

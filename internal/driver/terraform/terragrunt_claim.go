@@ -9,7 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // selectsWorkspace matches text that may select a workspace, such as TF_WORKSPACE or "workspace select" in a hook. It does not match
@@ -18,7 +18,7 @@ var selectsWorkspace = regexp.MustCompile(`(?i)workspace\b`)
 
 // backendClaim returns the claim on the unit's state, with which the controller detects two Units that share a state. It returns nil if
 // the location of the state may depend on anything but the repository and the Unit's spec. The caller then uses directoryClaim.
-func (t *terragruntAnalyzer) backendClaim(unit *static.Unit) *driver.Claim {
+func (t *terragruntAnalyzer) backendClaim(unit *tgconfig.Unit) *driver.Claim {
 	b := unit.Backend
 	if b == nil || unit.LocalState || unit.Assumed {
 		return nil

@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
 // resolveDependencies decides which outputs Terragrunt gets for the unit's dependency blocks. If a dependency was planned earlier in
@@ -26,7 +26,7 @@ import (
 // makes it inexact.
 //
 // The function also warns if the Unit's spec does not reference a dependency.
-func (s *session) resolveDependencies(ctx context.Context, op operation, unit *terragrunt.Unit, rendered terragrunt.Config) error {
+func (s *session) resolveDependencies(ctx context.Context, op operation, unit *tgrun.Unit, rendered tgrun.Config) error {
 	resolution, err := unit.Resolve(ctx, rendered, op.command[0], plannedOutputs(s.unit))
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), s.unitsAt(needed))...)
 	}
 	for _, substitute := range resolution.Substitutes {
-		isMadeUp := substitute.Kind == terragrunt.Mock || substitute.Kind == terragrunt.Absent
+		isMadeUp := substitute.Kind == tgrun.Mock || substitute.Kind == tgrun.Absent
 		switch used := substitute.String(); {
 		case op.purpose == deploying:
 			return &driver.Error{Op: "terragrunt " + op.command[0], Detail: strings.TrimSpace("it would use " + used + ", and mock outputs are never applied\n" + substitute.Cause),
@@ -50,7 +50,7 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 		case unitGaps(s.unit).knowsProducers() && unit.NeedsAtApply(ctx, substitute):
 			return finalError{&driver.Error{Op: "terragrunt plan", Detail: "it uses " + used + ", which are neither in its state nor in its plan",
 				Fix: "correct the names, or give " + substitute.Dependency + " these outputs and a Unit; mock outputs are never applied"}}
-		case isMadeUp, substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown():
+		case isMadeUp, substitute.Kind == tgrun.Old && !s.showsSubstitutesAsUnknown():
 			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")
 		}
 	}
@@ -58,8 +58,8 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 }
 
 // plannedOutputs returns the output changes of the Terragrunt units among a Unit's producers.
-func plannedOutputs(u driver.Unit) terragrunt.Planned {
-	planned := terragrunt.Planned{}
+func plannedOutputs(u driver.Unit) tgrun.Planned {
+	planned := tgrun.Planned{}
 	for _, p := range plannedStates(u) {
 		if p.terragruntDir != "" {
 			planned[p.terragruntDir] = p.state.Changes
@@ -70,7 +70,7 @@ func plannedOutputs(u driver.Unit) terragrunt.Planned {
 
 // unitsAt replaces each stack among the dependencies by its units.
 func (s *session) unitsAt(dependencies []string) (dirs []string) {
-	reader := static.NewReader(checkoutTree{os.DirFS(s.unit.Checkout.Dir)}, &config.Reader{})
+	reader := tgconfig.NewReader(checkoutTree{os.DirFS(s.unit.Checkout.Dir)}, &config.Reader{})
 	for _, dir := range dependencies {
 		dirs = append(dirs, reader.UnitsAt(dir, driver.Variables(s.cli.env))...)
 	}

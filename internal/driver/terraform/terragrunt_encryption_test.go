@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
 const (
@@ -59,7 +59,7 @@ func TestTerragruntReadsEncryptedDependencies(t *testing.T) {
 	// reconcile deploys one directory, in a checkout in which no other has been initialized.
 	reconcile := func(dir, passphrase string) error {
 		for _, name := range []string{"vault", "db", filepath.Base(f.Module)} {
-			if err := os.RemoveAll(filepath.Join(root, name, terragrunt.CacheDir)); err != nil {
+			if err := os.RemoveAll(filepath.Join(root, name, tgrun.CacheDir)); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
 var (
@@ -20,7 +20,7 @@ var (
 
 // judgeTerragruntError makes an error of a plan final if it is Terragrunt's own, and no unknown value can have caused it. An error of the
 // relayed init or plan has been judged already.
-func (s *session) judgeTerragruntError(op operation, err error, standIns terragrunt.StandIns) error {
+func (s *session) judgeTerragruntError(op operation, err error, standIns tgrun.StandIns) error {
 	gaps := unitGaps(s.unit)
 	mayComeFromStandIn := standIns.Any && !readsAbsentKey(err, standIns.Collections)
 	mayHaveCause := gaps.lacksInputs() || gaps.provisional || mayComeFromStandIn

@@ -4,14 +4,14 @@ import (
 	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
 // checkExclude applies Terragrunt's exclude block. Terragrunt evaluates it for run --all, whereas the driver runs one unit at a time.
 //
 // A block that covers destroy but not apply protects the resources, so it refuses a teardown. One that covers apply only takes the unit out
 // of the common run. The Unit overrides that, with a warning.
-func (s *session) checkExclude(p purpose, rendered terragrunt.Config) error {
+func (s *session) checkExclude(p purpose, rendered tgrun.Config) error {
 	const leftOut = "An exclude block leaves this directory out of terragrunt run --all, but gitopsctr "
 	deploys := p == previewing || p == deploying
 	if deploys && rendered.Excludes("apply") {

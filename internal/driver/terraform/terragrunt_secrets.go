@@ -10,7 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // redactDecryptedFiles registers the values of the SOPS files that Terragrunt has read for redaction. Call it after the configuration was
@@ -26,7 +26,7 @@ func (s *session) redactDecryptedFiles(ctx context.Context, dir string) {
 	tree := checkoutTree{os.DirFS(s.unit.Checkout.Dir)}
 	named, complete := decryptedFiles(tree, dir, path.Join(dir, s.spec.Terraform.generatedUnit()), driver.Variables(s.cli.env))
 	if !complete && !observed {
-		s.warned.add("A path in " + static.DecryptFunction + " is known only to Terragrunt, and this file system records no access times, " +
+		s.warned.add("A path in " + tgconfig.DecryptFunction + " is known only to Terragrunt, and this file system records no access times, " +
 			"so the values of that file " + onlyIfSensitive + ".")
 	}
 	for _, name := range named {
@@ -56,7 +56,7 @@ func (s *session) redactIfEncrypted(ctx context.Context, name string, data []byt
 // decryptedFiles returns the files that the unit in own decrypts, and whether all their paths could be computed. source is the stack that
 // has generated the unit, or else own. Only the generated copy shows a unit from another repository, and only the stack shows its values.
 func decryptedFiles(tree config.Tree, source, own string, env map[string]string) (files []string, complete bool) {
-	reader := static.NewReader(tree, &config.Reader{})
+	reader := tgconfig.NewReader(tree, &config.Reader{})
 	complete = true
 	for _, from := range slices.Compact([]string{source, own}) {
 		unit, err := readUnit(reader, from, own, env)
@@ -64,7 +64,7 @@ func decryptedFiles(tree config.Tree, source, own string, env map[string]string)
 			continue // Terragrunt reports a configuration that cannot be read
 		}
 		files = append(files, unit.Decrypted...)
-		complete = complete && !slices.Contains(unit.Unresolved, static.DecryptFunction)
+		complete = complete && !slices.Contains(unit.Unresolved, tgconfig.DecryptFunction)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(files))), complete
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	static "github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
 // generatedUnit returns terraform.terragrunt.unit, which is set only if source.path is a Terragrunt stack.
@@ -32,20 +32,20 @@ func (s settings) generatedUnit() string {
 // checkDir checks that source.path, given as dir, is a Terragrunt stack if t.Unit is set, and a Terragrunt unit otherwise. If complete
 // is false, spec.prepare may still create files, so only the form of t.Unit is checked.
 func (t terragruntSettings) checkDir(tree fs.FS, dir string, complete bool) *driver.Error {
-	_, err := fs.Stat(tree, path.Join(dir, static.StackFile))
+	_, err := fs.Stat(tree, path.Join(dir, tgconfig.StackFile))
 	switch isStack := err == nil; {
 	case t.Unit != "" && (!fs.ValidPath(path.Clean(t.Unit)) || path.Clean(t.Unit) == "."):
-		return driver.Invalid(unitPointer, fmt.Sprintf("%q is not below source.path", t.Unit), "write a path such as "+static.StackDir+"/NAME")
+		return driver.Invalid(unitPointer, fmt.Sprintf("%q is not below source.path", t.Unit), "write a path such as "+tgconfig.StackDir+"/NAME")
 	case !complete:
 		return nil
-	case t.Unit == "" && terragrunt.IsUnit(tree, dir):
+	case t.Unit == "" && tgrun.IsUnit(tree, dir):
 		return nil
 	case t.Unit != "" && isStack:
 		return nil
 	case t.Unit != "":
-		return driver.Invalid(unitPointer, dir+" has no "+static.StackFile, "set source.path to the directory of the stack")
+		return driver.Invalid(unitPointer, dir+" has no "+tgconfig.StackFile, "set source.path to the directory of the stack")
 	case isStack:
-		return driver.Invalid("/terraform/terragrunt", dir+" is a Terragrunt stack", "name one of its units: unit: "+static.StackDir+"/NAME")
+		return driver.Invalid("/terraform/terragrunt", dir+" is a Terragrunt stack", "name one of its units: unit: "+tgconfig.StackDir+"/NAME")
 	}
 	return driver.Invalid("/terraform/terragrunt", dir+" has no terragrunt.hcl", "set source.path to the directory of the Terragrunt unit")
 }
@@ -55,25 +55,25 @@ const unitPointer = "/terraform/terragrunt/unit"
 // notGenerated returns the error for a stack that generates no unit in dir. units are the ones that it does generate.
 func notGenerated(stack, dir string, units []string) *driver.Error {
 	inStack := func(dir string) string { return strings.TrimPrefix(dir, stack+"/") }
-	return driver.Invalid(unitPointer, fmt.Sprintf("%s generates no unit in %s%s", path.Join(stack, static.StackFile), inStack(dir),
+	return driver.Invalid(unitPointer, fmt.Sprintf("%s generates no unit in %s%s", path.Join(stack, tgconfig.StackFile), inStack(dir),
 		strings.Replace(suggestion(inStack(dir), units, inStack), "declares", "generates", 1)),
 		"correct the path; to destroy the unit, remove its Unit's document in the same commit as its block")
 }
 
 // generateStacks runs "terragrunt stack generate" for every stack that the Unit needs: its own, if it has one, and those of its direct
 // and indirect dependencies, whose configurations Terragrunt reads. dir is source.path with links resolved.
-func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir string, p purpose) error {
+func (s *session) generateStacks(ctx context.Context, unit *tgrun.Unit, dir string, p purpose) error {
 	tree := checkoutTree{os.DirFS(s.unit.Checkout.Dir)}
 	env := driver.Variables(s.cli.env)
 	own := path.Join(dir, s.spec.Terraform.generatedUnit())
 	generated := map[string]bool{}
-	reader := static.NewReader(tree, &config.Reader{})
+	reader := tgconfig.NewReader(tree, &config.Reader{})
 	if own != dir {
 		if err := unit.GenerateStack(ctx, dir); err != nil {
 			return err
 		}
 		generated[dir] = true
-		if !terragrunt.IsUnit(tree, own) {
+		if !tgrun.IsUnit(tree, own) {
 			units, _ := reader.GeneratedUnits(dir, env)
 			return notGenerated(dir, own, units)
 		}
@@ -91,7 +91,7 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 			continue
 		}
 		seen[at] = true
-		if !terragrunt.IsUnit(tree, at) {
+		if !tgrun.IsUnit(tree, at) {
 			stack := stackToGenerate(tree, reader, at, env)
 			if stack == "" || generated[stack] {
 				continue // nothing is left to generate; if the dependency is missing, Terragrunt reports that
@@ -100,7 +100,7 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 				return err
 			}
 			generated[stack] = true
-			reader = static.NewReader(tree, &config.Reader{}) // the old one has cached the tree without the new files
+			reader = tgconfig.NewReader(tree, &config.Reader{}) // the old one has cached the tree without the new files
 		}
 		pending = append(pending, reader.Dependencies(at, env)...)
 	}
@@ -113,11 +113,11 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 
 // stackToGenerate returns the directory of the stack that must be generated for a dependency on dir: the stack that generates dir, or
 // else dir itself if it is a stack. It returns "" if there is none.
-func stackToGenerate(tree fs.FS, reader *static.Reader, dir string, env map[string]string) string {
+func stackToGenerate(tree fs.FS, reader *tgconfig.Reader, dir string, env map[string]string) string {
 	if stack := reader.StackOf(dir, env); stack != "" {
 		return stack
 	}
-	if _, err := fs.Stat(tree, path.Join(dir, static.StackFile)); err != nil {
+	if _, err := fs.Stat(tree, path.Join(dir, tgconfig.StackFile)); err != nil {
 		return ""
 	}
 	return dir
@@ -126,7 +126,7 @@ func stackToGenerate(tree fs.FS, reader *static.Reader, dir string, env map[stri
 // A unitGraph follows the dependencies of Terragrunt units in a tree.
 type unitGraph struct {
 	tree   fs.FS
-	reader *static.Reader
+	reader *tgconfig.Reader
 	env    map[string]string
 }
 
@@ -142,7 +142,7 @@ func (g unitGraph) files(own string, dependencies []string, stacks map[string]bo
 		}
 		seen[dir] = true
 		source := dir
-		if !terragrunt.IsUnit(g.tree, dir) {
+		if !tgrun.IsUnit(g.tree, dir) {
 			source = cmp.Or(g.reader.StackOf(dir, g.env), dir)
 			stacks[source] = source != dir
 		}
@@ -166,7 +166,7 @@ func linkedUnits(tree fs.FS, spec *document.Node) (dirs []string) {
 	for _, f := range spec.Get("inputs").Fields() {
 		dir := path.Clean(f.Value.Str())
 		isPath := f.Value.Str() != "" && fs.ValidPath(dir)
-		if isPath && (static.InStackDir(dir) || terragrunt.IsUnit(tree, dir)) {
+		if isPath && (tgconfig.InStackDir(dir) || tgrun.IsUnit(tree, dir)) {
 			dirs = append(dirs, dir)
 		}
 	}

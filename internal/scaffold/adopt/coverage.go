@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -101,7 +101,7 @@ func (c coverage) rootGaps(environment string, roots []uncovered) (gaps []valida
 func (c coverage) configurationIn(dir string) (files []string) {
 	entries, _ := c.Tree.ReadDir(dir) // a Terragrunt stack generates the directories of its units
 	for _, entry := range entries {
-		if config.IsModuleFile(entry.Name()) || terragrunt.IsConfigFile(entry.Name()) {
+		if config.IsModuleFile(entry.Name()) || tgconfig.IsConfigFile(entry.Name()) {
 			files = append(files, path.Join(dir, entry.Name()))
 		}
 	}

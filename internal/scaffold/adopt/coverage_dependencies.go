@@ -6,7 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // DependencyGaps returns the gaps of the Units of one environment.
@@ -20,7 +20,7 @@ func DependencyGaps(of validation.Coverage, environment string) (gaps []validati
 }
 
 // dependencyGaps returns the gaps of one Unit. It must run after each dependency, and again after those whose outputs it reads.
-func (c coverage) dependencyGaps(u validation.CoveredUnit, configuration *terragrunt.Unit, finder *rootFinder,
+func (c coverage) dependencyGaps(u validation.CoveredUnit, configuration *tgconfig.Unit, finder *rootFinder,
 	byDir map[string][]validation.CoveredUnit) (gaps []validation.DependencyGap) {
 	for _, dependency := range configuration.Dependencies {
 		candidates := byDir[dependency]

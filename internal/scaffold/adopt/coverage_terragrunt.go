@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // terragruntGaps returns warnings about the Units of some environments that disagree with their Terragrunt configuration: it excludes the
@@ -35,8 +35,8 @@ func (c coverage) terragruntGaps(finder *rootFinder, byDir map[string][]validati
 
 // terragruntUnits yields the Terragrunt Units of some environments with their configurations. It skips a configuration that cannot be read:
 // if that is really invalid, Terragrunt reports it when it runs.
-func (c coverage) terragruntUnits(finder *rootFinder, environments []string) iter.Seq2[validation.CoveredUnit, *terragrunt.Unit] {
-	return func(yield func(validation.CoveredUnit, *terragrunt.Unit) bool) {
+func (c coverage) terragruntUnits(finder *rootFinder, environments []string) iter.Seq2[validation.CoveredUnit, *tgconfig.Unit] {
+	return func(yield func(validation.CoveredUnit, *tgconfig.Unit) bool) {
 		for _, u := range c.Units {
 			if !slices.Contains(environments, u.Environment) || !resource.RunsTerragrunt(u.Unit.Spec) || u.Unit.PinsRevision() {
 				continue
@@ -53,7 +53,7 @@ func (c coverage) terragruntUnits(finder *rootFinder, environments []string) ite
 //
 // The CI job may set further variables, so their defaults prove nothing. The configuration is therefore evaluated a second time with
 // these variables unknown, and an exclusion or a dependency counts only if both results have it.
-func terragruntOf(u validation.CoveredUnit, reader *terragrunt.Reader, dir string) (*terragrunt.Unit, error) {
+func terragruntOf(u validation.CoveredUnit, reader *tgconfig.Reader, dir string) (*tgconfig.Unit, error) {
 	env := driver.Variables(driver.NewOverrides(resource.SettingsOf(u.Unit.Spec), nil))
 	unit, err := reader.ReadAny(dir, env)
 	if err != nil || len(unit.Variables) == 0 {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -15,7 +15,7 @@ var (
 	// environmentParents contain one entry per environment.
 	environmentParents = strings.Fields("environments environment envs env stages workspaces")
 	// containers are generic directory names, which are left out of Unit names.
-	containers = slices.Concat(environmentParents, []string{terragrunt.StackDir}, strings.Fields(`terraform tf tofu opentofu infra
+	containers = slices.Concat(environmentParents, []string{tgconfig.StackDir}, strings.Fields(`terraform tf tofu opentofu infra
 		infrastructure iac live stacks roots deployments deployment deploy accounts projects components`))
 )
 
@@ -86,7 +86,7 @@ func (index *directoryIndex) isListed(dir string) bool {
 // isEnvironmentEntry reports whether dir is an entry of a directory such as envs, as envs/blue is. The directory into which a Terragrunt stack
 // generates its units may lie between the two.
 func isEnvironmentEntry(dir string) bool {
-	return oneOf(environmentParents, path.Base(strings.TrimSuffix(path.Dir(dir), "/"+terragrunt.StackDir)))
+	return oneOf(environmentParents, path.Base(strings.TrimSuffix(path.Dir(dir), "/"+tgconfig.StackDir)))
 }
 
 // findEnvironmentDirs sets root.dirEnvironment to the directory, if any, that names the environment of each root: prod for
@@ -119,7 +119,7 @@ func (index *directoryIndex) environmentDir(r *root, weaker []rule) string {
 	if !r.hasVariants() {
 		rules = append(rules, weaker...)
 	}
-	dirs := filter(ancestry(r.home), func(dir string) bool { return path.Base(dir) != terragrunt.StackDir })
+	dirs := filter(ancestry(r.home), func(dir string) bool { return path.Base(dir) != tgconfig.StackDir })
 	if r.generated() {
 		// Try the directories above a generated unit first. In the stack of dev, a unit named prod still belongs to dev.
 		if name := firstMatch(dirs[:len(dirs)-1], rules); name != "" {

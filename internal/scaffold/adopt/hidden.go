@@ -7,7 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -42,7 +42,7 @@ func (f *rootFinder) hiddenRoots() (dirs []string) {
 
 // suggestsRoot reports whether a file configures Terragrunt, or belongs to a module with a backend or a provider.
 func (f *rootFinder) suggestsRoot(file string) bool {
-	if name := path.Base(file); terragrunt.IsConfigFile(name) || name == terragrunt.StackFile {
+	if name := path.Base(file); tgconfig.IsConfigFile(name) || name == tgconfig.StackFile {
 		return true
 	}
 	if !config.IsModuleFile(file) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -38,7 +38,7 @@ type instance struct {
 	// version and terragruntPin are the versions of the tool and of Terragrunt that the document pins, if any.
 	version, terragruntPin string
 	// configuration is the Terragrunt unit, evaluated with selection as the value of the root's selector variable.
-	configuration *terragrunt.Unit
+	configuration *tgconfig.Unit
 	selection     string
 	// project is the Atlantis project that the instance was made from, if any.
 	project *atlantisProject

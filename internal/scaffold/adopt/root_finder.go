@@ -10,7 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/answerflag"
 )
@@ -112,7 +112,7 @@ func (f *rootFinder) index() error {
 	return fs.WalkDir(struct{ fs.FS }{f.tree}, ".", func(file string, entry fs.DirEntry, err error) error {
 		name := path.Base(file)
 		dir := path.Dir(file)
-		isIgnored := !scaffold.IsSearched(name) && name != terragrunt.StackDir
+		isIgnored := !scaffold.IsSearched(name) && name != tgconfig.StackDir
 		switch extension := extensionOf(name); {
 		case file == ".":
 			return err
@@ -127,11 +127,11 @@ func (f *rootFinder) index() error {
 			f.lockFiles = append(f.lockFiles, file)
 		case entry.IsDir(), strings.HasPrefix(name, "."):
 			return nil
-		case name == terragrunt.StackFile:
+		case name == tgconfig.StackFile:
 			f.stackDirs = append(f.stackDirs, dir)
 		case isAutomation(file):
 			f.automationFiles = append(f.automationFiles, file)
-		case terragrunt.IsConfigFile(name):
+		case tgconfig.IsConfigFile(name):
 			if last := len(f.terragruntDirs) - 1; last < 0 || f.terragruntDirs[last] != dir { // it may have both syntaxes
 				f.terragruntDirs = append(f.terragruntDirs, dir)
 			}

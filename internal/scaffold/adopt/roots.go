@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // A root is a directory in which Terraform runs.
@@ -27,7 +27,7 @@ type root struct {
 	nested   []string
 	atlantis []*atlantisProject
 	// terragrunt is set for a Terragrunt unit.
-	terragrunt *terragrunt.Unit
+	terragrunt *tgconfig.Unit
 	// selector is the environment variable that selects the unit's state, if any.
 	selector string
 	// workspaceJob is a script or CI configuration that may select a workspace for the root, or "".
@@ -41,7 +41,7 @@ type repository struct {
 	tree             config.Tree
 	reader           config.Reader
 	evaluator        *config.Evaluator
-	terragruntReader *terragrunt.Reader
+	terragruntReader *tgconfig.Reader
 	// moduleDirs are the directories with Terraform files, tofuDirs those with files that only OpenTofu reads.
 	moduleDirs, tofuDirs                   map[string]bool
 	terragruntDirs, stackDirs              []string
@@ -53,7 +53,7 @@ type repository struct {
 func newRepository(tree config.Tree) *repository {
 	repo := &repository{tree: tree, moduleDirs: map[string]bool{}, tofuDirs: map[string]bool{}}
 	repo.evaluator = config.NewEvaluator(tree, &repo.reader)
-	repo.terragruntReader = terragrunt.NewReader(tree, &repo.reader)
+	repo.terragruntReader = tgconfig.NewReader(tree, &repo.reader)
 	return repo
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -42,7 +42,7 @@ func (r *root) appliedPath() string {
 }
 
 // reread evaluates a Terragrunt unit with environment variables.
-func (r *root) reread(env map[string]string) (*terragrunt.Unit, error) {
+func (r *root) reread(env map[string]string) (*tgconfig.Unit, error) {
 	if stack := r.terragrunt.Stack; stack != "" {
 		return r.terragruntReader.ReadGenerated(stack, r.home, env)
 	}
@@ -53,7 +53,7 @@ func (r *root) reread(env map[string]string) (*terragrunt.Unit, error) {
 // which must not become roots of their own.
 func (f *rootFinder) findTerragruntRoots() (used map[string]bool) {
 	found := f.terragruntReader.Discover(f.terragruntDirs, f.stackDirs)
-	units := map[string]*terragrunt.Unit{}
+	units := map[string]*tgconfig.Unit{}
 	used = map[string]bool{}
 	for _, u := range found.Units {
 		units[u.Dir] = u
@@ -200,9 +200,9 @@ func (in *instance) runInPlace(u *scaffold.TerraformUnit) {
 func (in *instance) generateFromStack(u *scaffold.TerraformUnit) {
 	u.Terragrunt.Unit = relative(in.dir, in.home)
 	if in.configuration.Uncommitted { // otherwise each run finds these files itself
-		u.ExtraInputs = filter(in.configuration.Files, func(name string) bool { return name != path.Join(in.dir, terragrunt.StackFile) })
+		u.ExtraInputs = filter(in.configuration.Files, func(name string) bool { return name != path.Join(in.dir, tgconfig.StackFile) })
 	}
 	if !in.configuration.Assumed || in.dir == "." {
-		u.Inputs = []string{terragrunt.StackFile}
+		u.Inputs = []string{tgconfig.StackFile}
 	}
 }

@@ -1,5 +1,5 @@
 // Package config reads Terraform modules, var files and Terragrunt inputs without running anything. Only this package and
-// its subpackage parse HCL. They serve the driver, validation and init.
+// tgconfig parse HCL. They serve the driver, validation and init.
 //
 // Values that only the tool can compute are unknown. A module with an unreadable file is not Complete, so callers must not
 // draw conclusions from missing declarations.
