@@ -99,5 +99,5 @@ func (j judge) outcomeOf(run report.Run, pending []string) announcement {
 func (j judge) isComplete() bool { return !j.selective && markdown.Settled(markdown.Headline(j.run)) }
 
 func hasApproval(run report.Run) bool {
-	return slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
+	return slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.GivenApproval != "" })
 }

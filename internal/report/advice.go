@@ -112,10 +112,10 @@ var stepRemarks = map[Step]string{
 }
 
 // NextFor returns the words of a Unit's advice, or the zero value if there is nothing to do.
-func (e EnvironmentStatus) NextFor(u UnitStatus) Instruction { return e.instruction(u.Advice, "", u) }
+func (e EnvironmentStatus) NextFor(u UnitOverview) Instruction { return e.instruction(u.Advice, "", u) }
 
 // instruction words the advice for some Units. A remark replaces that of the Step.
-func (e EnvironmentStatus) instruction(a Advice, remark string, rows ...UnitStatus) Instruction {
+func (e EnvironmentStatus) instruction(a Advice, remark string, rows ...UnitOverview) Instruction {
 	var units, selected []string
 	for _, u := range rows {
 		units = append(units, u.Unit)
@@ -155,7 +155,7 @@ func (e EnvironmentStatus) remedyFor(a Advice, units []string) *remedy.Remedy {
 		return new(e.Services.Selecting(promote, units))
 	case StepLift:
 		lift := *a.Remedy
-		lift.Selectable = slices.ContainsFunc(e.Units, func(u UnitStatus) bool { return u.Has(FlagHeld) }) // and not only a producer
+		lift.Selectable = slices.ContainsFunc(e.Units, func(u UnitOverview) bool { return u.Has(FlagHeld) }) // and not only a producer
 		return &lift
 	case StepDeploySource:
 		return &remedy.Remedy{Operation: remedy.ShowStatus, Environment: a.Object}
@@ -177,7 +177,7 @@ func (e EnvironmentStatus) NextWith(remarks map[Step]string) Instruction {
 }
 
 // mostUrgent returns the first advice of an environment, or the zero value, and the Units that share it.
-func (e EnvironmentStatus) mostUrgent() (Advice, []UnitStatus) {
+func (e EnvironmentStatus) mostUrgent() (Advice, []UnitOverview) {
 	all := []Advice{e.Advice}
 	for _, u := range e.Units {
 		all = append(all, u.Advice)
@@ -187,12 +187,12 @@ func (e EnvironmentStatus) mostUrgent() (Advice, []UnitStatus) {
 		return Advice{}, nil
 	}
 	first := slices.MinFunc(all, func(a, b Advice) int { return cmp.Compare(a.Step, b.Step) })
-	return first, slices.DeleteFunc(slices.Clone(e.Units), func(u UnitStatus) bool { return !reflect.DeepEqual(u.Advice, first) })
+	return first, slices.DeleteFunc(slices.Clone(e.Units), func(u UnitOverview) bool { return !reflect.DeepEqual(u.Advice, first) })
 }
 
 // Shown returns the flag that reports show in place of the Unit's state, or "". For a clean or materialized Unit, that is
 // FlagHeld or FlagUndeployed.
-func (u *UnitStatus) Shown() Flag {
+func (u *UnitOverview) Shown() Flag {
 	if u.State == Invalid {
 		return ""
 	}
@@ -219,7 +219,7 @@ var flagReasons = map[Flag]string{
 }
 
 // ShownReason returns the line with the reason for the state that reports show. own is the reason of the Unit's State.
-func (u *UnitStatus) ShownReason(own reason.List) Detail {
+func (u *UnitOverview) ShownReason(own reason.List) Detail {
 	if text := u.flagReason(); text != "" {
 		return Detail{Kind: "reason", Text: text}
 	}
@@ -227,7 +227,7 @@ func (u *UnitStatus) ShownReason(own reason.List) Detail {
 }
 
 // flagReason explains the flag that reports show, or returns "". A waiting Unit keeps its own reason, which names what it waits for.
-func (u *UnitStatus) flagReason() string {
+func (u *UnitOverview) flagReason() string {
 	if u.State == Wait {
 		return ""
 	}
@@ -235,6 +235,6 @@ func (u *UnitStatus) flagReason() string {
 }
 
 // Headline returns the shown state with its reason, such as "FAILED: its last run failed".
-func (u *UnitStatus) Headline() string {
+func (u *UnitOverview) Headline() string {
 	return cmp.Or(strings.ToUpper(string(u.Shown())), string(u.State)) + ": " + cmp.Or(u.flagReason(), u.Reason)
 }

@@ -11,8 +11,8 @@ import (
 // ReviewStep is the step of an attempt whose plan was blocked.
 const ReviewStep = "plan review"
 
-// A Failure describes the last unsuccessful driver run of a Unit. Its fields are those of records.Attempt.
-type Failure struct {
+// A FailedAttempt describes the last unsuccessful driver run of a Unit. Its fields are those of records.Attempt.
+type FailedAttempt struct {
 	Operation      records.AttemptOperation `json:"operation"`
 	Outcome        records.AttemptOutcome   `json:"outcome"`
 	Time           time.Time                `json:"time"`
@@ -26,12 +26,12 @@ type Failure struct {
 	Undone bool `json:"undone,omitzero"`
 }
 
-// FailureOf returns the Failure for an attempt record, or nil without one.
-func FailureOf(a *records.Attempt) *Failure {
+// FailedAttemptOf returns the FailedAttempt for an attempt record, or nil without one.
+func FailedAttemptOf(a *records.Attempt) *FailedAttempt {
 	if a == nil {
 		return nil
 	}
-	return &Failure{Operation: a.Operation, Outcome: a.Outcome, Time: a.Time.UTC().Truncate(time.Second), RunURL: a.RunURL,
+	return &FailedAttempt{Operation: a.Operation, Outcome: a.Outcome, Time: a.Time.UTC().Truncate(time.Second), RunURL: a.RunURL,
 		Step: a.Step, Planned: a.Planned, Dirty: a.Dirty, Changed: append([]string{}, a.Changed...), ChangedOmitted: a.ChangedOmitted,
 		Undone: a.WasUndone()}
 }
@@ -40,7 +40,7 @@ func FailureOf(a *records.Attempt) *Failure {
 func (u UnitResult) WasUndone() bool { return u.LastFailure != nil && u.LastFailure.Undone }
 
 // Headline describes how, when and where the run ended.
-func (f *Failure) Headline() string {
+func (f *FailedAttempt) Headline() string {
 	verb, remark := f.Ending()
 	text := fmt.Sprintf("%s %s at %s", f.Operation, verb, f.Time.Format(time.RFC3339))
 	if f.Step != "" {
@@ -50,7 +50,7 @@ func (f *Failure) Headline() string {
 }
 
 // Ending returns the verb that says how the run ended, and a remark for the end of its sentence, which may be "".
-func (f *Failure) Ending() (verb, remark string) {
+func (f *FailedAttempt) Ending() (verb, remark string) {
 	verb = string(f.Outcome)
 	switch f.Outcome {
 	case records.AttemptStarted:
@@ -75,7 +75,7 @@ func (f *Failure) Ending() (verb, remark string) {
 const shownChanges = 10
 
 // Impact lists the changes since the Unit last succeeded.
-func (f *Failure) Impact() string {
+func (f *FailedAttempt) Impact() string {
 	if !f.Dirty {
 		return "nothing"
 	}
@@ -95,8 +95,8 @@ func (f *Failure) Impact() string {
 	return text
 }
 
-// Notes returns the lines that status prints below the Unit; none for a nil Failure.
-func (f *Failure) Notes() []Note {
+// Notes returns the lines that status prints below the Unit; none for a nil FailedAttempt.
+func (f *FailedAttempt) Notes() []Note {
 	if f == nil {
 		return nil
 	}
@@ -108,7 +108,7 @@ func (f *Failure) Notes() []Note {
 }
 
 // Masked returns a copy without the secrets that became known after the record was written.
-func (f *Failure) Masked(hide func(string) string) *Failure {
+func (f *FailedAttempt) Masked(hide func(string) string) *FailedAttempt {
 	if f == nil {
 		return nil
 	}

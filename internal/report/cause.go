@@ -37,8 +37,8 @@ func BriefText(err error) string {
 	return err.Error()
 }
 
-// Failure returns the error text of a failed Unit, or else its reason.
-func (u UnitResult) Failure() string { return cmp.Or(u.Err, u.Reason.String()) }
+// FailureText returns the error text of a failed Unit, or else its reason.
+func (u UnitResult) FailureText() string { return cmp.Or(u.Err, u.Reason.String()) }
 
 // BlockedWord starts the error of a Blocked Unit.
 const BlockedWord = "blocked"

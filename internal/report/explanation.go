@@ -34,11 +34,11 @@ type Explanation struct {
 	// Starts is the manual run that the last Advice words, or nil. A page adds its command.
 	Starts *dispatch.Run
 	// Approval is set if the problem is that the deployment of a plan will need one.
-	Approval *Approval
+	Approval *RequiredApproval
 }
 
-// An Approval describes the approval that the deployment of a plan will need.
-type Approval struct {
+// A RequiredApproval describes the approval that the deployment of a plan will need.
+type RequiredApproval struct {
 	// Losses are the addresses of the losses that need it. They are nil if it has another cause.
 	Losses []string
 	// Advice are the sentences that pages and annotations show beside those losses, in place of the fact and the quotes.
@@ -95,8 +95,8 @@ func (e Explanation) Concerning(units ...string) *Explanation {
 	return &e
 }
 
-// Requiring returns a copy with an Approval.
-func (e Explanation) Requiring(a Approval) *Explanation {
+// Requiring returns a copy with a RequiredApproval.
+func (e Explanation) Requiring(a RequiredApproval) *Explanation {
 	e.Approval = &a
 	return &e
 }
@@ -233,7 +233,7 @@ func (e *Explanation) masked(hide func(string) string) *Explanation {
 	hidden.Hints = masked(e.Hints, hide, Text.masked)
 	hidden.Details = masked(e.Details, hide, maskedText)
 	if a := e.Approval; a != nil {
-		hidden.Approval = &Approval{Losses: masked(a.Losses, hide, maskedText), Advice: masked(a.Advice, hide, maskedText)}
+		hidden.Approval = &RequiredApproval{Losses: masked(a.Losses, hide, maskedText), Advice: masked(a.Advice, hide, maskedText)}
 	}
 	return &hidden
 }

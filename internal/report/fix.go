@@ -18,7 +18,7 @@ type Fix struct {
 
 // FailedToPlan reports whether the last run has failed before its first change, and not in its review. Dirty may come from an earlier
 // run, such as the faulty release, but Planned is always that of the last. f may be nil.
-func (f *Failure) FailedToPlan() bool {
+func (f *FailedAttempt) FailedToPlan() bool {
 	return f != nil && f.Outcome == records.AttemptFailed && f.Step != ReviewStep && (!f.Dirty || f.Planned == "")
 }
 

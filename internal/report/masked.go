@@ -122,7 +122,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Release = u.Release.Masked(hide)
 	u.Tool = hide(u.Tool)
 	u.LastFailure = u.LastFailure.Masked(hide)
-	u.Approval = hide(u.Approval)
+	u.GivenApproval = hide(u.GivenApproval)
 	u.Approver = hide(u.Approver)
 	u.NeededApproval = hide(u.NeededApproval)
 	u.GuardedData = masked(u.GuardedData, hide, maskedText)
@@ -173,7 +173,7 @@ func maskedStatus(status EnvironmentStatus, hide func(string) string) Environmen
 	status.Advice.Object = hide(status.Advice.Object)
 	status.Hold = hide(status.Hold)
 	status.Holds = masked(status.Holds, hide, maskedHold)
-	status.Units = masked(status.Units, hide, maskedUnitStatus)
+	status.Units = masked(status.Units, hide, maskedUnitOverview)
 	if status.Undeployed != nil {
 		undeployed := *status.Undeployed
 		undeployed.Error = hide(undeployed.Error)
@@ -191,7 +191,7 @@ func maskedStatus(status EnvironmentStatus, hide func(string) string) Environmen
 	return status
 }
 
-func maskedUnitStatus(u UnitStatus, hide func(string) string) UnitStatus {
+func maskedUnitOverview(u UnitOverview, hide func(string) string) UnitOverview {
 	u.Reason = hide(u.Reason)
 	u.Details = masked(u.Details, hide, maskedDetail)
 	u.Advice.Object = hide(u.Advice.Object)

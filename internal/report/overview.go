@@ -22,9 +22,9 @@ type EnvironmentStatus struct {
 	// Error is set instead of the other fields if the environment cannot be read.
 	Error string `json:"error,omitzero"`
 	// Hold joins the reasons of the Holds.
-	Hold  string       `json:"hold,omitzero"`
-	Holds []HoldStatus `json:"holds,omitempty"`
-	Units []UnitStatus `json:"units"`
+	Hold  string         `json:"hold,omitzero"`
+	Holds []HoldStatus   `json:"holds,omitempty"`
+	Units []UnitOverview `json:"units"`
 	// Undeployed lists the pushed changes that no run has applied. It is nil if pushed changes reach the environment only by promotion,
 	// or if no source branch contains the environment.
 	Undeployed *Undeployed       `json:"undeployed,omitzero"`
@@ -40,8 +40,8 @@ type StatusTable struct{ EnvironmentStatus }
 
 func (StatusTable) event() {}
 
-// A UnitStatus is one cell of an Overview.
-type UnitStatus struct {
+// A UnitOverview is one cell of an Overview.
+type UnitOverview struct {
 	Unit   string `json:"unit"`
 	State  State  `json:"state"`
 	Reason string `json:"reason"`
@@ -58,7 +58,7 @@ type UnitStatus struct {
 	// LeftOut is set if the next promotion would leave out the Unit's service.
 	LeftOut bool `json:"-"`
 	// Failure is the last driver run if it did not succeed.
-	Failure *Failure `json:"-"`
+	Failure *FailedAttempt `json:"-"`
 }
 
 // A Detail is one line below a Unit. Kind is its label, such as "attempt" or "next".
@@ -72,12 +72,12 @@ type Detail struct {
 }
 
 // Has reports whether the Unit has any of the flags.
-func (u *UnitStatus) Has(flags ...Flag) bool {
+func (u *UnitOverview) Has(flags ...Flag) bool {
 	return slices.ContainsFunc(flags, func(flag Flag) bool { return slices.Contains(u.Flags, flag) })
 }
 
 // NeedsOperator reports whether the Unit's last run went wrong, or something keeps the next one from starting.
-func (u *UnitStatus) NeedsOperator() bool {
+func (u *UnitOverview) NeedsOperator() bool {
 	return !u.Has(FlagRunning) && u.Has(FlagFailed, FlagBlocked, FlagUnfinished, FlagLocked)
 }
 
@@ -219,7 +219,7 @@ type Grid struct {
 // A GridRow has a cell for each environment, which is nil where the Unit does not exist.
 type GridRow struct {
 	Unit  string
-	Cells []*UnitStatus
+	Cells []*UnitOverview
 }
 
 // GridColumns is the largest number of environments side by side.
@@ -230,12 +230,12 @@ func (o Overview) Grids(columns int) (grids []Grid) {
 	shown := slices.DeleteFunc(slices.Clone(o), func(e EnvironmentStatus) bool { return len(e.Units) == 0 })
 	for group := range slices.Chunk(shown, columns) {
 		var grid Grid
-		cells := map[string][]*UnitStatus{}
+		cells := map[string][]*UnitOverview{}
 		for column, e := range group {
 			grid.Environments = append(grid.Environments, e.Name)
 			for _, u := range e.Units {
 				if cells[u.Unit] == nil {
-					cells[u.Unit] = make([]*UnitStatus, len(group))
+					cells[u.Unit] = make([]*UnitOverview, len(group))
 				}
 				cells[u.Unit][column] = &u
 			}
@@ -254,7 +254,7 @@ func ByStack(a, b string) int {
 }
 
 // Cell returns the version and the age in a table cell, each of which may be empty. u may be nil.
-func (u *UnitStatus) Cell(now time.Time) (version, age string) {
+func (u *UnitOverview) Cell(now time.Time) (version, age string) {
 	if u == nil {
 		return "", ""
 	}
@@ -268,7 +268,7 @@ func (u *UnitStatus) Cell(now time.Time) (version, age string) {
 }
 
 // CellFlags returns the flags of a table cell, without those that a lease explains. u may be nil.
-func (u *UnitStatus) CellFlags() []Flag {
+func (u *UnitOverview) CellFlags() []Flag {
 	if u == nil {
 		return nil
 	}
@@ -278,7 +278,7 @@ func (u *UnitStatus) CellFlags() []Flag {
 }
 
 // Release returns the name of the deployed release. A Unit without one is said to have run, unless a later run went wrong. u may be nil.
-func (u *UnitStatus) Release() ReleaseName {
+func (u *UnitOverview) Release() ReleaseName {
 	switch {
 	case u == nil || u.Deployed == nil:
 		return ReleaseName{}

@@ -42,8 +42,8 @@ type UnitResult struct {
 	// IgnoresFixes is set for a failed teardown that would not use a merged fix, because the environment has a change gate or changes only
 	// by promotion.
 	IgnoresFixes bool
-	// Approval is the code with which an operator let the Unit run despite the review of its plan.
-	Approval string
+	// GivenApproval is the code with which an operator let the Unit run despite the review of its plan.
+	GivenApproval string
 	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.
 	// In a plan, it is the code that the teardown, or the deployment of a promotion, will need.
 	Approver, NeededApproval string
@@ -56,7 +56,7 @@ type UnitResult struct {
 	// CheckOutput is the output of the plan check.
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
-	LastFailure *Failure
+	LastFailure *FailedAttempt
 	// Cancelled is set if the Unit has failed because the run was cancelled.
 	Cancelled bool
 	// Retry is set by a converge for a failed deployment.

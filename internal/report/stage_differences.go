@@ -35,7 +35,7 @@ func (o Overview) Differences(stage string) (problems []Problem) {
 	return problems
 }
 
-func describeRelease(u *UnitStatus) string {
+func describeRelease(u *UnitOverview) string {
 	if u == nil || u.Deployed == nil {
 		return "nothing"
 	}
@@ -45,9 +45,9 @@ func describeRelease(u *UnitStatus) string {
 // differs reports whether two members that have the Unit run different releases of it. A release is named by the last change of its files,
 // which may be a setting of one member. So the names of members that have nothing left to deploy are not compared.
 func (r GridRow) differs() bool {
-	present := slices.DeleteFunc(slices.Clone(r.Cells), func(u *UnitStatus) bool { return u == nil })
-	isUnsettled := func(u *UnitStatus) bool { return len(u.Flags) > 0 && !u.Has(FlagMaterialized) }
-	isOther := func(u *UnitStatus) bool { return u.Release() != present[0].Release() }
+	present := slices.DeleteFunc(slices.Clone(r.Cells), func(u *UnitOverview) bool { return u == nil })
+	isUnsettled := func(u *UnitOverview) bool { return len(u.Flags) > 0 && !u.Has(FlagMaterialized) }
+	isOther := func(u *UnitOverview) bool { return u.Release() != present[0].Release() }
 	return slices.ContainsFunc(present, isUnsettled) && slices.ContainsFunc(present, isOther)
 }
 

@@ -228,7 +228,7 @@ func released(u report.UnitResult) report.UnitResult {
 
 func failedScript(name string) report.UnitResult {
 	u := resting(name)
-	u.Outcome, u.State, u.Action, u.LastFailure = report.Failed, report.Ready, report.Apply, &report.Failure{Dirty: true}
+	u.Outcome, u.State, u.Action, u.LastFailure = report.Failed, report.Ready, report.Apply, &report.FailedAttempt{Dirty: true}
 	u.Err = "apply: exit status 1:\napplying 002_add_orders\nERROR: relation orders already exists"
 	return u
 }

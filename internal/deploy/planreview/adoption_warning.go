@@ -55,11 +55,11 @@ func (r *Reviewer) AdoptionWarning(s Subject, p driver.Proposal) *report.Adoptio
 		return &report.AdoptionWarning{Warning: e, OnMerge: e}
 	}
 	if !reviewable {
-		e := explain("its deployment will be blocked unless it is approved", r.adoptionAdvice(s, p)).Requiring(report.Approval{})
+		e := explain("its deployment will be blocked unless it is approved", r.adoptionAdvice(s, p)).Requiring(report.RequiredApproval{})
 		return &report.AdoptionWarning{Warning: e, OnMerge: e, EmptyState: p.EmptyState}
 	}
 	return &report.AdoptionWarning{
-		Warning: explain("its deployment will be blocked without a reviewed plan or an approval", r.adoptionAdvice(s, p)).Requiring(report.Approval{}),
+		Warning: explain("its deployment will be blocked without a reviewed plan or an approval", r.adoptionAdvice(s, p)).Requiring(report.RequiredApproval{}),
 		OnMerge: explain("merging deploys the differences", likelyCauses(s, p)),
 	}
 }

@@ -275,7 +275,7 @@ func (r *Reviewer) LossWarning(s Subject, p driver.Proposal) (*report.Explanatio
 		}
 		e = e.Advising("to approve this rollback, use %s, set to `%s`", report.Option("approve"), code)
 	}
-	return e.Requiring(report.Approval{Losses: l.names(r.redact), Advice: append(l.strandings(r.redact), o.notes...)}), nil
+	return e.Requiring(report.RequiredApproval{Losses: l.names(r.redact), Advice: append(l.strandings(r.redact), o.notes...)}), nil
 }
 
 // strandings returns a sentence for each stranded resource, which says why it is lost.

@@ -78,7 +78,7 @@ func (p *Pruning) Block(r *report.UnitResult) {
 func (p *Pruning) Warning() *report.Explanation {
 	return report.Explain("deploying these manifests %s, so it needs an approval", p.harm).Quoting(p.objection.lines...).Quoting(p.objection.notes...).
 		Advising("to approve it, use %s, set to `%s`", report.Option("approve"), p.Approval.Code).
-		Requiring(report.Approval{Losses: p.losses, Advice: p.objection.notes})
+		Requiring(report.RequiredApproval{Losses: p.losses, Advice: p.objection.notes})
 }
 
 // Warn adds the Warning to the plan of the Unit.

@@ -31,7 +31,7 @@ func (r *Reviewer) takeovers(p driver.Proposal) (objections []objection) {
 func (r *Reviewer) TakeoverWarnings(p driver.Proposal) (warnings []*report.Explanation) {
 	for _, o := range r.takeovers(p) {
 		e := report.Explain("this Unit takes objects from another release, so its deployment will be blocked unless it is approved")
-		warnings = append(warnings, e.Quoting(o.summary).Quoting(o.lines...).Quoting(o.notes...).Requiring(report.Approval{}))
+		warnings = append(warnings, e.Quoting(o.summary).Quoting(o.lines...).Quoting(o.notes...).Requiring(report.RequiredApproval{}))
 	}
 	return warnings
 }

@@ -82,7 +82,7 @@ func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 
 // recordSuccess publishes the Receipt of a driver that succeeded, and updates result. If that fails, result becomes a failure.
 func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, evidence deployment, result *report.UnitResult) error {
-	published, err := e.publishReceipt(ctx, t, held, evidence, result.Approval)
+	published, err := e.publishReceipt(ctx, t, held, evidence, result.GivenApproval)
 	if err != nil {
 		result.Fail(e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err)))
 		if conflict, ok := errors.AsType[*journal.ConflictError](err); ok {

@@ -67,7 +67,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	}
 	result.Adoption = outcome.review.adoption
 	result.CheckOutput = outcome.review.checkOutput
-	result.Approval = outcome.review.approval
+	result.GivenApproval = outcome.review.approval
 	result.NeededApproval = outcome.review.teardownCode
 	result.GuardedData = outcome.review.guardedData
 	if needed, ok := errors.AsType[*planreview.ApprovalError](err); ok {
@@ -76,7 +76,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 			t.journal.AwaitsApproval(needed)
 			result.GuardedData, result.Stranded = needed.Data(), needed.Stranded
 		}
-	} else if result.Approval != "" {
+	} else if result.GivenApproval != "" {
 		result.Approver = e.approver()
 	}
 	if errors.Is(err, planreview.ErrBlocked) {

@@ -63,7 +63,7 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 	result.Earlier.TornDown = true
 	finishCtx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
-	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.Approval)); err != nil {
+	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.GivenApproval)); err != nil {
 		result.Earlier.Destroyed, result.Changes = result.Changes, driver.Changes{}
 		result.Fail(e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err)))
 	} else {

@@ -19,7 +19,7 @@ func (w *Session) RunTool(ctx context.Context, t Task, in driver.Invocation) (co
 	}
 	held, result, ok := e.lockForOperator(ctx, t)
 	if !ok {
-		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, result.Failure())
+		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, result.FailureText())
 	}
 	err = w.callDriver(driver.WithInheritedLock(ctx, held.file), t, func(*report.Explanation) {},
 		func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {

@@ -48,7 +48,7 @@ func asOneApply(first, second report.UnitResult) report.UnitResult {
 func combine(first, second report.UnitResult) report.UnitResult {
 	second.Changes = combineChanges(first.Changes, second.Changes)
 	second.Action = first.Action
-	second.Approval = cmp.Or(second.Approval, first.Approval)
+	second.GivenApproval = cmp.Or(second.GivenApproval, first.GivenApproval)
 	second.Duration += first.Duration
 	second.PlanText = first.PlanText + second.PlanText
 	isRepeated := func(w *report.Explanation) bool { return slices.ContainsFunc(first.Warnings, w.Equal) }

@@ -27,7 +27,7 @@ func (op *Operation) cancelDeletion(ctx context.Context, view *environment.View,
 			return publish.Result{}, nil, err
 		}
 		if attempt.Invalidates() && attempt.Operation == records.AttemptTeardown {
-			op.Report.Emit(report.Explain("some resources of this Unit may be destroyed already").Quoting("changed: "+report.FailureOf(attempt).Impact()).
+			op.Report.Emit(report.Explain("some resources of this Unit may be destroyed already").Quoting("changed: "+report.FailedAttemptOf(attempt).Impact()).
 				Advising("the next deployment creates them again").Hinting("to list them, run `gitopsctr plan -e %s`", view.Environment).
 				UnitProblem(report.Warning, name))
 		}

@@ -162,7 +162,7 @@ func DriversFailed(results []report.UnitResult) error {
 		switch {
 		case !r.Is(report.Failed):
 		case e == nil:
-			e = &DriverError{Units: []string{r.Unit}, Cause: report.Cause(r.Failure())}
+			e = &DriverError{Units: []string{r.Unit}, Cause: report.Cause(r.FailureText())}
 		default:
 			e.Units = append(e.Units, r.Unit)
 		}

@@ -49,7 +49,7 @@ func (r *Reader) newAdviser(ctx context.Context, view *environment.View, o outlo
 }
 
 // forUnit returns the advice for a row whose flags are complete.
-func (a *adviser) forUnit(ctx context.Context, row *report.UnitStatus) report.Advice {
+func (a *adviser) forUnit(ctx context.Context, row *report.UnitOverview) report.Advice {
 	if withdrawal := a.withdrawal(ctx, row.Unit); withdrawal != nil {
 		return report.Advice{Step: report.StepWithdraw, Remedy: withdrawal}
 	}
@@ -98,7 +98,7 @@ func (a *adviser) forEnvironment(o outlook) report.Advice {
 }
 
 // testsOf returns the Units that rerun after a row's Unit, if its advice is a converge with a selection. It omits those that a hold stops.
-func (a *adviser) testsOf(row *report.UnitStatus) []string {
+func (a *adviser) testsOf(row *report.UnitOverview) []string {
 	if !slices.Contains([]report.Step{report.StepApprove, report.StepRetry, report.StepApplyFree}, row.Advice.Step) {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 
 // afterFailure returns the advice for a Unit whose last run went wrong. That is a retry, unless the plan of its rollback has failed and the
 // source branch may have a fix.
-func (a *adviser) afterFailure(ctx context.Context, row *report.UnitStatus) report.Advice {
+func (a *adviser) afterFailure(ctx context.Context, row *report.UnitOverview) report.Advice {
 	retry := a.convergeSelected(report.StepRetry, row.Unit)
 	if !row.Failure.FailedToPlan() {
 		return retry

@@ -14,7 +14,7 @@ import (
 // forWaiting returns the advice for a Unit in the state WAIT.
 //
 // If the last apply could not resolve its inputs, the advice depends on the reason that the desired branch has stored.
-func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
+func (a *adviser) forWaiting(row *report.UnitOverview) report.Advice {
 	state := a.view.State
 	u := state.Unit(row.Unit)
 	_, unresolved := state.Blocks[row.Unit]
@@ -57,7 +57,7 @@ func readsRemoved(state *observed.State, unit string) bool {
 }
 
 // forNew returns the advice for a Unit that only the worktree has.
-func (a *adviser) forNew(row *report.UnitStatus) report.Advice {
+func (a *adviser) forNew(row *report.UnitOverview) report.Advice {
 	pushed := a.outlook.undeployed
 	switch {
 	case pushed == nil && a.outlook.promotion != nil:

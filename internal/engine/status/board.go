@@ -61,7 +61,7 @@ func (r *Reader) newBoard(ctx context.Context, view *environment.View, whole out
 		inForce = append(inForce, report.HoldStatus{ID: h.ID(), Reason: why, Scope: h.Scope(), Lift: h.LiftCommand()})
 	}
 	b := &board{reader: r, view: view, leases: leases, shownHolds: map[string]bool{}, status: report.EnvironmentStatus{Name: view.Environment,
-		Hold: strings.Join(reasons, "; "), Holds: inForce, Units: []report.UnitStatus{}, Undeployed: o.undeployed, Promotion: o.promotion}}
+		Hold: strings.Join(reasons, "; "), Holds: inForce, Units: []report.UnitOverview{}, Undeployed: o.undeployed, Promotion: o.promotion}}
 	b.namer = r.NewNamer(view.Scope)
 	b.adviser = r.newAdviser(ctx, view, whole, leases)
 	b.status.Services = selection.NamedServices(view.State, slices.Collect(maps.Keys(byUnit(whole.changes())))...)
@@ -99,7 +99,7 @@ func (b *board) pushedUnits() []string {
 func (b *board) add(ctx context.Context, name string, explanation []report.Note) {
 	row, err := b.row(ctx, name, explanation)
 	if err != nil {
-		row = report.UnitStatus{Unit: name, State: report.Invalid, Reason: err.Error(), Flags: []report.Flag{report.FlagFailed},
+		row = report.UnitOverview{Unit: name, State: report.Invalid, Reason: err.Error(), Flags: []report.Flag{report.FlagFailed},
 			Details: []report.Detail{{Kind: "reason", Text: err.Error()}}, Advice: report.Advice{Step: report.StepRepair}}
 	}
 	row.Reason = b.reader.Redact(row.Reason)
@@ -112,7 +112,7 @@ func (b *board) add(ctx context.Context, name string, explanation []report.Note)
 	b.status.Units = append(b.status.Units, row)
 }
 
-func (b *board) row(ctx context.Context, name string, explanation []report.Note) (row report.UnitStatus, err error) {
+func (b *board) row(ctx context.Context, name string, explanation []report.Note) (row report.UnitOverview, err error) {
 	state := b.view.State
 	status, err := state.Status(name)
 	if err != nil {
@@ -122,7 +122,7 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 	if err != nil {
 		return row, err
 	}
-	row = report.UnitStatus{Unit: name, State: report.State(status.Condition), Reason: status.Reason.String(), Flags: []report.Flag{}}
+	row = report.UnitOverview{Unit: name, State: report.State(status.Condition), Reason: status.Reason.String(), Flags: []report.Flag{}}
 	u := state.Unit(name)
 	if flag := flagOf(u, status.Condition, attempt); flag != "" {
 		row.Flags = append(row.Flags, flag)
@@ -132,7 +132,7 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 			return row, err
 		}
 	}
-	row.Failure = report.FailureOf(attempt)
+	row.Failure = report.FailedAttemptOf(attempt)
 	if row.LastRun, err = lastRun(state, &row, attempt); err != nil {
 		return row, err
 	}
@@ -155,12 +155,12 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 }
 
 // explain adds a line of detail below a row. kind is the line's label.
-func explain(row *report.UnitStatus, kind, text string) {
+func explain(row *report.UnitOverview, kind, text string) {
 	row.Details = append(row.Details, report.Detail{Kind: kind, Text: text})
 }
 
 // lastRun returns the time of a Unit's last success, or of its last attempt if that is later. attempt may be nil.
-func lastRun(state *observed.State, row *report.UnitStatus, attempt *records.Attempt) (string, error) {
+func lastRun(state *observed.State, row *report.UnitOverview, attempt *records.Attempt) (string, error) {
 	var last resource.RunStamp
 	if hasReceipt := row.Deployed != nil && row.Deployed.Time != ""; hasReceipt {
 		receipt, err := state.Receipt(row.Unit)
@@ -180,7 +180,7 @@ func lastRun(state *observed.State, row *report.UnitStatus, attempt *records.Att
 
 // addChanges flags a Unit that a hold freezes, or that the next promotion or the pushed documents would change. It also lists the
 // pushed changes.
-func (b *board) addChanges(row *report.UnitStatus) {
+func (b *board) addChanges(row *report.UnitOverview) {
 	if b.view.Origins().Hold(row.Unit).Frozen() {
 		row.Flags = append(row.Flags, report.FlagHeld)
 	}
@@ -207,7 +207,7 @@ func (b *board) addChanges(row *report.UnitStatus) {
 // addLock flags a Unit that is running or locked, and adds the reason. A Unit is locked by a lease whose holder is not known to be
 // running, or by a state that a failed run could not save and left on this machine. A lease whose work is recorded as finished locks
 // nothing, so it only gets a line of detail.
-func (b *board) addLock(row *report.UnitStatus) error {
+func (b *board) addLock(row *report.UnitOverview) error {
 	unsaved, err := b.reader.Runner.Unsaved.Reason(b.view.Scope, row.Unit)
 	if err != nil {
 		return err
@@ -243,7 +243,7 @@ func (b *board) leaseText(lease inspect.LockedUnit) string {
 
 // addAdvice adds the reason and the next step, which both depend on the flags. The row itself names the step only after a run that went
 // wrong, and not for locked and invalid Units, whose other lines have the remedy.
-func (b *board) addAdvice(ctx context.Context, row *report.UnitStatus, own reason.List) {
+func (b *board) addAdvice(ctx context.Context, row *report.UnitOverview, own reason.List) {
 	row.Advice = b.adviser.forUnit(ctx, row)
 	row.Tests = b.adviser.testsOf(row)
 	if row.State == report.Ready || row.State == report.Wait {
@@ -260,7 +260,7 @@ func (b *board) addAdvice(ctx context.Context, row *report.UnitStatus, own reaso
 }
 
 // addHolds explains each hold below the first Unit that it freezes.
-func (b *board) addHolds(row *report.UnitStatus) {
+func (b *board) addHolds(row *report.UnitOverview) {
 	if !row.Has(report.FlagHeld) {
 		return
 	}
@@ -288,7 +288,7 @@ func briefHold(h holds.Hold) string {
 // remainingNotes explains the leases and holds that no row has shown.
 func (b *board) remainingNotes() (notes []report.Note) {
 	for _, name := range slices.Sorted(maps.Keys(b.leases)) {
-		if !slices.ContainsFunc(b.status.Units, func(u report.UnitStatus) bool { return u.Unit == name }) {
+		if !slices.ContainsFunc(b.status.Units, func(u report.UnitOverview) bool { return u.Unit == name }) {
 			notes = append(notes, report.Notef("LOCKED", "%s: %s", name, b.leaseText(b.leases[name])))
 		}
 	}

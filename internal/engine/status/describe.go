@@ -31,7 +31,7 @@ type Description struct {
 	// Lease describes the holder of its lease, if any.
 	Lease string `json:"held" document:"nullzero"`
 	// LastFailure is the last driver run if it did not succeed.
-	LastFailure *report.Failure `json:"lastFailure"`
+	LastFailure *report.FailedAttempt `json:"lastFailure"`
 	// Producers are the Units that it reads from, Consumers those that read from it, sorted.
 	Producers []string `json:"readsFrom"`
 	Consumers []string `json:"readBy"`
@@ -43,7 +43,7 @@ type Description struct {
 	Receipt *document.Node `json:"receipt"`
 
 	// row is the Unit as status shows it, and next its next step.
-	row  report.UnitStatus
+	row  report.UnitOverview
 	next report.Instruction
 	// lastSuccess is its last successful run.
 	lastSuccess resource.RunStamp
@@ -109,7 +109,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	if err != nil {
 		return d, err
 	}
-	d.LastFailure = report.FailureOf(attempt)
+	d.LastFailure = report.FailedAttemptOf(attempt)
 	d.Lease = b.leases[name].Reason.String()
 	if d.Events, d.EventsTruncated, err = r.LastChanges(ctx, view, u, receipt); err != nil {
 		return d, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)

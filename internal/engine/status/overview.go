@@ -41,7 +41,7 @@ func (r *Reader) overview(ctx context.Context, names []string, stages [][]string
 			status, err = r.columnOf(ctx, views[name], views)
 		}
 		if err != nil {
-			status = report.EnvironmentStatus{Name: name, Error: r.Redact(err.Error()), Units: []report.UnitStatus{}}
+			status = report.EnvironmentStatus{Name: name, Error: r.Redact(err.Error()), Units: []report.UnitOverview{}}
 		}
 		overview = append(overview, status)
 	}

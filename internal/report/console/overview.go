@@ -38,7 +38,7 @@ func (s Screen) Overview(overview report.Overview) string {
 }
 
 // incident describes a Unit that needs an operator.
-func (s Screen) incident(environment string, u report.UnitStatus, stopped reason.Stopped) []Line {
+func (s Screen) incident(environment string, u report.UnitOverview, stopped reason.Stopped) []Line {
 	title := " " + oneLine(u.Unit) + " in " + environment
 	var repeated []string // the details that the title or the remarks have
 	if s.Brief {
@@ -113,7 +113,7 @@ func (s Screen) gridWith(grid report.Grid, layout subjects) table {
 }
 
 // cell returns the version, age and flags of a Unit, which may be nil. In a brief report, name replaces the version.
-func (s Screen) cell(u *report.UnitStatus, name report.ReleaseName) []span {
+func (s Screen) cell(u *report.UnitOverview, name report.ReleaseName) []span {
 	version, age := u.Cell(s.Now)
 	if s.Brief {
 		version = name.String()

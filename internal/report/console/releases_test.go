@@ -13,11 +13,11 @@ import (
 func TestReleaseNamesFitTheScreen(t *testing.T) {
 	t.Parallel()
 	name := report.ReleaseName{Revision: strings.Repeat("a", 40), Subject: "Raise the timeout\x1b[2J of the checkout, which is slow on Mondays and on Fridays"}
-	dev := report.EnvironmentStatus{Name: "dev", Units: []report.UnitStatus{
+	dev := report.EnvironmentStatus{Name: "dev", Units: []report.UnitOverview{
 		{Unit: "orders/app", State: report.Ready, Flags: []report.Flag{report.FlagFailed}, Deployed: &report.Deployment{Version: "old", Release: name}},
 		{Unit: "orders/smoke", State: report.Wait, Deployed: &report.Deployment{}, Details: []report.Detail{{Kind: "reason", Text: "receipt is stale: orders/app", Reason: reason.Parse("receipt is stale: orders/app")}}},
 	}}
-	prod := report.EnvironmentStatus{Name: "prod", Promotion: &report.PendingPromotion{Source: "dev"}, Units: []report.UnitStatus{
+	prod := report.EnvironmentStatus{Name: "prod", Promotion: &report.PendingPromotion{Source: "dev"}, Units: []report.UnitOverview{
 		{Unit: "orders/app", LeftOut: true, Deployed: &report.Deployment{Release: report.ReleaseName{Version: "app:1"}}},
 		{Unit: "orders/smoke", LeftOut: true, Deployed: &report.Deployment{}},
 	}}
@@ -50,7 +50,7 @@ func TestWideSubjectsLineUp(t *testing.T) {
 	t.Parallel()
 	dev := report.EnvironmentStatus{Name: "dev"}
 	for unit, subject := range map[string]string{"a": `Revert "a\b"`, "b": "注文を直す", "c": "👩\u200d💻 ship", "d": strings.Repeat("長", 30)} {
-		dev.Units = append(dev.Units, report.UnitStatus{Unit: unit, State: report.Clean,
+		dev.Units = append(dev.Units, report.UnitOverview{Unit: unit, State: report.Clean,
 			Deployed: &report.Deployment{Release: report.ReleaseName{Revision: "1234", Subject: subject}}})
 	}
 	const want = "STATE  UNIT  RELEASE               LAST RUN\n" +

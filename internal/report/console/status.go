@@ -35,7 +35,7 @@ func (s Screen) units(e report.EnvironmentStatus, subjectLimit int) table {
 		t.head[2] = "RELEASE"
 	}
 	stopped := stoppedUnits(e)
-	for _, u := range slices.SortedFunc(slices.Values(e.Units), func(a, b report.UnitStatus) int { return report.ByStack(a.Unit, b.Unit) }) {
+	for _, u := range slices.SortedFunc(slices.Values(e.Units), func(a, b report.UnitOverview) int { return report.ByStack(a.Unit, b.Unit) }) {
 		version, age := u.Cell(s.Now)
 		if s.Brief && u.Deployed != nil {
 			version = u.Deployed.Release.Shortened(subjectLimit).String()
@@ -51,7 +51,7 @@ func (s Screen) units(e report.EnvironmentStatus, subjectLimit int) table {
 
 // stateOf returns the STATE cell of a Unit: its most urgent flag, or else its state. For a clean or materialized Unit, HELD or UNDEPLOYED
 // replaces the state. Any other Unit that a hold freezes gets HELD in addition, as in "FAILED,HELD".
-func stateOf(u report.UnitStatus) []span {
+func stateOf(u report.UnitOverview) []span {
 	state := span{wordRole(string(u.State), ""), string(u.State)}
 	if flag := u.Shown(); flag != "" {
 		state = flagLabel(flag)
@@ -89,7 +89,7 @@ func stoppedUnits(e report.EnvironmentStatus) reason.Stopped {
 }
 
 // details returns the lines below a Unit. stopped is the result of stoppedUnits.
-func (s Screen) details(u report.UnitStatus, stopped reason.Stopped) (lines []Line) {
+func (s Screen) details(u report.UnitOverview, stopped reason.Stopped) (lines []Line) {
 	for _, d := range u.Details {
 		body := span{text, d.Text}
 		if s.Brief {

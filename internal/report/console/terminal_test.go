@@ -128,9 +128,9 @@ func TestTerminalStatus(t *testing.T) {
 		{"ready", []report.Event{
 			report.UnitState{Unit: "a", State: report.Ready, Reason: reason.Parse("r")}, report.UnitState{Unit: "b", State: report.Wait, Reason: reason.Parse("w")},
 			report.RunFinished{Run: report.Run{Operation: "status", Environment: "dev", Status: &report.EnvironmentStatus{Name: "dev",
-				Units: []report.UnitStatus{{Unit: "a", Advice: run}, {Unit: "b", Advice: wait}, {Unit: "c", Advice: run}}}}},
+				Units: []report.UnitOverview{{Unit: "a", Advice: run}, {Unit: "b", Advice: wait}, {Unit: "c", Advice: run}}}}},
 		}, "    READY    a: r\n    WAIT     b: w\n    NEXT     gitopsctr converge -e dev\n             runs a, c\n"},
-		{"waiting", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Status: &report.EnvironmentStatus{Units: []report.UnitStatus{{}, {Advice: wait}}}}}},
+		{"waiting", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Status: &report.EnvironmentStatus{Units: []report.UnitOverview{{}, {Advice: wait}}}}}},
 			"    NEXT     none ready; waiting for upstream observations\n"},
 		{"materialized", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Units: []report.UnitResult{{State: report.Clean}, {State: report.Materialized}}}}},
 			"    NEXT     none; all units are complete\n"},

@@ -46,7 +46,7 @@ func TestEarlierFailureLinksItsRun(t *testing.T) {
 	t.Parallel()
 	const address = "https://forge.test/acme/shop/actions/runs/7"
 	for _, why := range []reason.List{reason.FailedEarlier.List(), nil} {
-		u := report.UnitResult{Unit: "app", Outcome: report.Failed, Reason: why, Err: "it failed", LastFailure: &report.Failure{RunURL: address}}
+		u := report.UnitResult{Unit: "app", Outcome: report.Failed, Reason: why, Err: "it failed", LastFailure: &report.FailedAttempt{RunURL: address}}
 		got := Annotations(report.Run{Operation: report.OpConverge, Environment: "dev", Units: []report.UnitResult{u}})
 		if len(got) != 1 || strings.HasSuffix(got[0].Message, address) != u.FailedEarlier() {
 			t.Errorf("want the link only for an earlier failure; the reason is %q, got %+v", why, got)
@@ -86,7 +86,7 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 	}
 	guarded := func(u report.UnitResult) report.UnitResult {
 		u.AddWarning(report.Quote("deprecated"))
-		u.AddWarning(report.Explain("it needs an approval").Requiring(report.Approval{Losses: []string{"disk.data"}, Advice: []string{"Revert it."}}))
+		u.AddWarning(report.Explain("it needs an approval").Requiring(report.RequiredApproval{Losses: []string{"disk.data"}, Advice: []string{"Revert it."}}))
 		return u
 	}
 	const approval, deprecation = " That will need an approval. Revert it.", "warning modules/main.tf:4 Warning for a: deprecated"

@@ -58,7 +58,7 @@ func locate(u report.UnitResult) (at report.Position, message string) {
 	if at, message, found := phrase.DocumentError(u); found {
 		return at, message
 	}
-	return cmp.Or(u.ToolErrAt, u.Position), cmp.Or(u.Failure(), "failed")
+	return cmp.Or(u.ToolErrAt, u.Position), cmp.Or(u.FailureText(), "failed")
 }
 
 // outcomeRemarks returns the warnings and notices for the Units that have not failed. The Units on one line, or in one block, share a remark.

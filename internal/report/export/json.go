@@ -70,7 +70,7 @@ func (out *jsonRun) addStatus(status report.EnvironmentStatus) {
 	out.Holds = status.Holds
 	out.Undeployed = status.Undeployed
 	out.Promotion = status.Promotion
-	rows := map[string]report.UnitStatus{}
+	rows := map[string]report.UnitOverview{}
 	for _, row := range status.Units {
 		rows[row.Unit] = row
 	}
@@ -127,29 +127,29 @@ type jsonRef struct {
 }
 
 type jsonUnit struct {
-	Unit           string             `json:"unit"`
-	Kind           string             `json:"kind"`
-	Outcome        report.Outcome     `json:"outcome"`
-	State          report.State       `json:"state"`
-	Reason         reason.List        `json:"reason"`
-	Action         report.Action      `json:"action"`
-	DurationMS     int64              `json:"durationMs"`
-	Changes        driver.Changes     `json:"changes"`
-	Plan           string             `json:"plan"`
-	Error          string             `json:"error"`
-	Receipt        jsonReceipt        `json:"receipt"`
-	Position       report.Position    `json:"position"`
-	Producers      []string           `json:"producers"`
-	LastFailure    *report.Failure    `json:"lastFailure,omitempty"`
-	Tool           string             `json:"tool,omitempty"`
-	DeleteWith     *remedy.Remedy     `json:"deleteWith,omitempty"`
-	NeededApproval string             `json:"neededApproval,omitempty"`
-	Template       string             `json:"template,omitempty"`
-	Flags          []report.Flag      `json:"flags,omitzero"`
-	Deployed       *report.Deployment `json:"deployed,omitempty"`
-	LastRun        string             `json:"lastRun,omitempty"`
-	Details        []jsonNote         `json:"details,omitempty"`
-	Forecast       *report.Forecast   `json:"foresight,omitempty"`
+	Unit           string                `json:"unit"`
+	Kind           string                `json:"kind"`
+	Outcome        report.Outcome        `json:"outcome"`
+	State          report.State          `json:"state"`
+	Reason         reason.List           `json:"reason"`
+	Action         report.Action         `json:"action"`
+	DurationMS     int64                 `json:"durationMs"`
+	Changes        driver.Changes        `json:"changes"`
+	Plan           string                `json:"plan"`
+	Error          string                `json:"error"`
+	Receipt        jsonReceipt           `json:"receipt"`
+	Position       report.Position       `json:"position"`
+	Producers      []string              `json:"producers"`
+	LastFailure    *report.FailedAttempt `json:"lastFailure,omitempty"`
+	Tool           string                `json:"tool,omitempty"`
+	DeleteWith     *remedy.Remedy        `json:"deleteWith,omitempty"`
+	NeededApproval string                `json:"neededApproval,omitempty"`
+	Template       string                `json:"template,omitempty"`
+	Flags          []report.Flag         `json:"flags,omitzero"`
+	Deployed       *report.Deployment    `json:"deployed,omitempty"`
+	LastRun        string                `json:"lastRun,omitempty"`
+	Details        []jsonNote            `json:"details,omitempty"`
+	Forecast       *report.Forecast      `json:"foresight,omitempty"`
 }
 
 type jsonReceipt struct {

@@ -128,7 +128,7 @@ func TestStatusLeadsWithAFailedUnit(t *testing.T) {
 	t.Parallel()
 	run := report.Run{Operation: "status", Environment: "dev",
 		Units: []report.UnitResult{{Unit: "api", Outcome: report.Unchanged, State: report.Ready}, {Unit: "db", Outcome: report.Unchanged, State: report.Ready}},
-		Status: &report.EnvironmentStatus{Units: []report.UnitStatus{
+		Status: &report.EnvironmentStatus{Units: []report.UnitOverview{
 			{Unit: "api", Flags: []report.Flag{report.FlagPending}}, {Unit: "db", Flags: []report.Flag{report.FlagFailed}},
 		}}}
 	const want = "⚠️ Status of `dev`: 1 Unit failed earlier, and 1 Unit is not deployed yet"

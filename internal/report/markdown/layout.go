@@ -168,8 +168,8 @@ func earlierApplies(units []report.UnitResult) section {
 func (l layout) approvals(units []report.UnitResult) section {
 	s := section{name: "approval", open: "\n"}
 	for _, u := range units {
-		if u.Approval != "" {
-			text := fmt.Sprintf("- %s was approved by %s with %s.\n", codeSpan(u.Unit), l.withActors(prose).Code(u.Approver), codeSpan(u.Approval))
+		if u.GivenApproval != "" {
+			text := fmt.Sprintf("- %s was approved by %s with %s.\n", codeSpan(u.Unit), l.withActors(prose).Code(u.Approver), codeSpan(u.GivenApproval))
 			s.parts = append(s.parts, part{text, rankAttention})
 		}
 	}

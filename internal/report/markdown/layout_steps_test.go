@@ -84,7 +84,7 @@ func TestActorLinksToItsRun(t *testing.T) {
 		"Kim in Berlin": "by `Kim in Berlin` ",
 	} {
 		run := report.Run{Operation: report.OpConverge,
-			Units:    []report.UnitResult{{Unit: "db", Outcome: report.Applied, Approval: "db:12", Approver: stored}},
+			Units:    []report.UnitResult{{Unit: "db", Outcome: report.Applied, GivenApproval: "db:12", Approver: stored}},
 			Problems: []report.Problem{report.Explain("a hold was placed by `%s` today", stored).Problem(report.Warning)}}
 		if got := Comment(run, options); strings.Count(got, want) != 2 {
 			t.Errorf("want %q for the approval and the hold in:\n%s", want, got)

@@ -92,7 +92,7 @@ func TestOnlyAFoldedPlanListsItsAddresses(t *testing.T) {
 func TestEarlierFailureOfAScriptIsNoUpdate(t *testing.T) {
 	t.Parallel()
 	got := summaryOf(report.Run{Operation: "status", Environment: "dev", Units: []report.UnitResult{{Unit: "migrate", Outcome: report.Unchanged,
-		State: report.Ready, LastFailure: &report.Failure{Operation: "apply", Outcome: "failed", Dirty: true, Planned: "1 to update"}}}}, Options{})
+		State: report.Ready, LastFailure: &report.FailedAttempt{Operation: "apply", Outcome: "failed", Dirty: true, Planned: "1 to update"}}}}, Options{})
 	if !strings.Contains(got, "Changed: unknown") || strings.Contains(got, "to update") {
 		t.Errorf("want the failure without a count, got:\n%s", got)
 	}

@@ -33,7 +33,7 @@ func TestSummaryEscapesForeignText(t *testing.T) {
 		run := hostileConverge()
 		run.Operation = operation
 		run.Units[0].SourceDir, run.Units[0].Position.File, run.Units[0].Tool = hostile, hostile, hostile
-		run.Units[1].DeleteWith, run.Units[1].LastFailure = new(remedy.Parse(hostile)), &report.Failure{Step: hostile, RunURL: hostile}
+		run.Units[1].DeleteWith, run.Units[1].LastFailure = new(remedy.Parse(hostile)), &report.FailedAttempt{Step: hostile, RunURL: hostile}
 		run.Problems[0].Fix = "run gitopsctr status -e " + hostile
 		checkForeign(t, summaryOf(run, Options{ServerURL: "https://git.example", Repository: "a)b/c|d", Checkout: reporttest.RevA}))
 	}

@@ -160,7 +160,7 @@ var exitStatus = regexp.MustCompile(`exit status \d+:?$`)
 // failureMessage returns the cause of a failure in one line. If that line ends with an exit status, the status is replaced
 // by the cause in the command's output. An annotation has the whole output of a plan check instead, and a page shows that elsewhere.
 func (s Style) failureMessage(u report.UnitResult) string {
-	line := report.WithoutBlockedWord(errorLine(u.Failure()))
+	line := report.WithoutBlockedWord(errorLine(u.FailureText()))
 	_, output, _ := strings.Cut(strings.TrimSpace(u.Err), "\n")
 	message := excerpt.Cause(output)
 	switch {

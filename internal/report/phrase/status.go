@@ -75,7 +75,7 @@ var troubles = map[report.Flag]string{
 }
 
 // Trouble says why a Unit needs an operator. It adds the reason of a Unit that waits, or whose records are invalid.
-func (s Style) Trouble(u report.UnitStatus) string {
+func (s Style) Trouble(u report.UnitOverview) string {
 	if u.State == report.Invalid {
 		return s.name(u.Unit) + " has an invalid record: " + s.Code(clip(u.Reason, longestReason))
 	}
@@ -90,7 +90,7 @@ func (s Style) Trouble(u report.UnitStatus) string {
 }
 
 // LastRun says how, when and where an unsuccessful run ended.
-func (s Style) LastRun(f report.Failure) string {
+func (s Style) LastRun(f report.FailedAttempt) string {
 	subject := "Its deployment"
 	if f.Operation == records.AttemptTeardown {
 		subject = "Its deletion"

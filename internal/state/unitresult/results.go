@@ -47,7 +47,7 @@ func Of(state *observed.State, names []string) ([]report.UnitResult, error) {
 		if err != nil {
 			return nil, err
 		}
-		r.LastFailure = report.FailureOf(attempt)
+		r.LastFailure = report.FailedAttemptOf(attempt)
 		out = append(out, r)
 	}
 	slices.SortFunc(out, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })

@@ -77,7 +77,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 			}
 			return j.writeAttempt(record, "Record unsuccessful")
 		})
-	result.LastFailure = report.FailureOf(record)
+	result.LastFailure = report.FailedAttemptOf(record)
 	if err != nil {
 		// Only the details are lost: BeginChange has already invalidated the Receipt if that was necessary.
 		j.Emit(report.Explain("the details of this Unit's failure were not recorded").Quoting(err.Error()).UnitProblem(report.Warning, j.Unit.Name))
