@@ -17,7 +17,7 @@ func Parse(text string) (l List) {
 	}
 	for clause := range strings.SplitSeq(text, Separator) {
 		r := parseClause(clause)
-		if r.words(stored) != clause { // for example, a number has leading zeros
+		if r.text(stored) != clause { // for example, a number has leading zeros
 			r = Reason{Detail: clause}
 		}
 		l = append(l, r)

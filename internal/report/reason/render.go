@@ -21,7 +21,7 @@ type voice int
 
 const (
 	stored voice = iota
-	plain
+	onTerminal
 	inAnnotation
 	onPage
 )
@@ -45,14 +45,14 @@ func (l List) String() string { return l.join(stored, Separator) }
 // Plain returns the words for a terminal, in which "receipt is stale: db" is "waits for db". stopped may be nil.
 func (l List) Plain(stopped Stopped) string {
 	var texts []string
-	for _, clause := range l.clauses(plain, stopped) {
+	for _, clause := range l.clauses(onTerminal, stopped) {
 		texts = append(texts, clause.Text)
 	}
 	return strings.Join(texts, Separator)
 }
 
 // Quoted is Plain for a list inside another sentence, where a wait keeps its stored text.
-func (l List) Quoted() string { return l.join(plain, Separator) }
+func (l List) Quoted() string { return l.join(onTerminal, Separator) }
 
 // A Clause is a Reason with its words.
 type Clause struct {
@@ -73,9 +73,9 @@ func (l List) shown(v voice) []Clause {
 // clauses words a list for a reader. Several values of one producer make one wait.
 func (l List) clauses(v voice, stopped Stopped) (clauses []Clause) {
 	for _, r := range l {
-		text := r.words(v)
+		text := r.text(v)
 		if r.Wait.needsOnlyProducer() {
-			text = r.Wait.plain(v, stopped)
+			text = r.Wait.producerText(v, stopped)
 		}
 		repeated := r.WaitsForProducer() && slices.ContainsFunc(clauses, func(c Clause) bool { return c.Text == text })
 		if !repeated {
@@ -88,12 +88,12 @@ func (l List) clauses(v voice, stopped Stopped) (clauses []Clause) {
 func (l List) join(v voice, separator string) string {
 	texts := make([]string, len(l))
 	for i, r := range l {
-		texts[i] = r.words(v)
+		texts[i] = r.text(v)
 	}
 	return strings.Join(texts, separator)
 }
 
-func (r Reason) words(v voice) string {
+func (r Reason) text(v voice) string {
 	return os.Expand(wordings[r.Kind].in(v), func(name string) string { return r.fact(name, v) })
 }
 
@@ -127,7 +127,7 @@ func (r Reason) fact(name string, v voice) string {
 	case "command":
 		return r.Remedy.Command()
 	case "wait":
-		return r.Wait.words(v)
+		return r.Wait.causeText(v)
 	}
 	return r.Lease.fact(name)
 }

@@ -85,7 +85,7 @@ func (l List) FirstWait() List {
 	return l[:i].And(Wait{Cause: w.Cause, Producer: w.Producer, Detail: w.Detail}.List())
 }
 
-func (w *Wait) String() string { return w.words(stored) }
+func (w *Wait) String() string { return w.causeText(stored) }
 
 // pageCauses has the words of a page for the causes whose stored text has internal terms.
 var pageCauses = map[expression.Cause]expression.Cause{
@@ -96,16 +96,17 @@ var pageCauses = map[expression.Cause]expression.Cause{
 	expression.NoImport:     "an imported build output is not available",
 }
 
-func (w *Wait) words(v voice) string {
+// causeText states the cause of the wait and its details, such as "receipt is stale: db".
+func (w *Wait) causeText(v voice) string {
 	cause := w.Cause
 	if v == onPage {
 		cause = cmp.Or(pageCauses[cause], cause)
 	}
-	return (&expression.Unavailable{Cause: cause, Producer: w.Producer}).Error() + w.explanation(v)
+	return (&expression.Unavailable{Cause: cause, Producer: w.Producer}).Error() + w.detailText(v)
 }
 
-// explanation returns the text that follows the producer.
-func (w *Wait) explanation(v voice) (text string) {
+// detailText returns the text that follows the producer: the detail, the reference with its position, and the hint.
+func (w *Wait) detailText(v voice) (text string) {
 	if w.Detail != "" {
 		text += " (" + w.Detail + ")"
 	}
@@ -135,7 +136,8 @@ const (
 // Stopped has the producers that will not run, by name.
 type Stopped map[string]Stop
 
-func (w *Wait) plain(v voice, stopped Stopped) string {
+// producerText replaces causeText if the Unit needs only its producer, such as "waits for db, which failed".
+func (w *Wait) producerText(v voice, stopped Stopped) string {
 	text := "waits for " + w.Producer
 	if stop := stopped[w.Producer]; stop != "" {
 		text += ", which " + string(stop)
@@ -143,5 +145,5 @@ func (w *Wait) plain(v voice, stopped Stopped) string {
 	if w.Detail == "" && w.Hint == "" { // the reference needs no correction, so its place does not matter
 		return text
 	}
-	return text + w.explanation(v)
+	return text + w.detailText(v)
 }
