@@ -77,7 +77,8 @@ var onlyFor = map[string][]string{
 	module + "/internal/report/reporttest":            {"tests"},
 	module + "/internal/driver/drivertest":            {"tests"},
 	module + "/internal/driver/terraform/backendtest": {"tests"},
-	module + "/internal/git/gittest":                  {"tests"},
+	module + "/internal/git/storetest":                {"tests"},
+	module + "/internal/git/gittest":                  {"tests", "git/storetest"},
 	module + "/internal/state/observed/observedtest":  {"tests"},
 	fixture: {"tests"},
 }

@@ -32,6 +32,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/engine/status"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -49,6 +50,8 @@ type Config struct {
 	Directory string
 	// Git opens the store; its Workspace and Dir are set by the engine.
 	Git gitstate.Options
+	// BatchWait limits how long a Receipt waits to share its push with others; see [push.NewQueue].
+	BatchWait time.Duration
 	// Job describes the run in a CI job.
 	Job environment.Job
 	// InstallSops installs sops in jobs that do not have it in PATH. It may be nil.
@@ -152,8 +155,8 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	}
 	e.work = authored.Follow(files)
 	e.work = e.work.Of(environment.HomeOf(e.work, directoryWithin(e.root, c.Repository)))
-	e.environments = &environment.Repository{Store: store, Work: e.work, Remote: cmp.Or(options.RemoteName, "origin"),
-		Job: c.Job, Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner}
+	e.environments = &environment.Repository{Store: store, Queue: push.NewQueue(store, c.BatchWait), Work: e.work,
+		Remote: cmp.Or(options.RemoteName, "origin"), Job: c.Job, Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner}
 	e.environments.LostPin = func(pin pins.Pin) {
 		e.emit(report.Explain("the commit `%s` is still in use, but is not on the remote, so it cannot be kept", pin.Revision).
 			Quoting(pin.Name).Advising("push it to a branch again, or deploy the template at a commit that is there").Problem(report.Warning))

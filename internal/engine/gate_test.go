@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -199,8 +200,8 @@ func TestProposalFollowsItsBase(t *testing.T) {
 	publication, err := f.propose(t.Context(), p, func(p *environment.View) (*publish.Change, error) {
 		c := vectorChange(t, p.Desired)
 		if moved == "" && p.Desired.Revision() != "" { // the first commit is made for the first proposal
-			result, err := f.store.Publisher.Update(context.Background(), s.Refs.Desired, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-				return []gitstate.Change{{Message: "somebody else", Edits: []gitstate.Edit{{Path: "other.txt", Content: []byte("x\n")}}}}, nil
+			result, err := f.environments.Queue.Update(context.Background(), s.Refs.Desired, func(*gitstate.Snapshot) ([]push.Change, error) {
+				return []push.Change{{Message: "somebody else", Edits: []gitstate.Edit{{Path: "other.txt", Content: []byte("x\n")}}}}, nil
 			})
 			if err != nil {
 				return nil, err

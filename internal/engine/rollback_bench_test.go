@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 )
 
 // BenchmarkRollbackProof searches the evidence of 200 Units behind 400 observed commits of other Units.
@@ -42,8 +43,8 @@ func BenchmarkRollbackProof(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		if _, err := f.store.Publisher.Update(b.Context(), "gitopsctr/observed/staging", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-			return []gitstate.Change{{Message: "observed", Edits: []gitstate.Edit{{Path: resource.UnitPath(u.Name, document.YAML), Content: data}}}}, nil
+		if _, err := f.environments.Queue.Update(b.Context(), "gitopsctr/observed/staging", func(*gitstate.Snapshot) ([]push.Change, error) {
+			return []push.Change{{Message: "observed", Edits: []gitstate.Edit{{Path: resource.UnitPath(u.Name, document.YAML), Content: data}}}}, nil
 		}); err != nil {
 			b.Fatal(err)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -98,7 +99,7 @@ func (f historyFixture) unit(text string) *resource.Unit {
 // publish makes files the whole tree of the desired branch, each document in canonical form, and returns the commit.
 func (f historyFixture) publish(files map[string]string) string {
 	f.t.Helper()
-	result, err := f.store.Publisher.Update(f.t.Context(), "gitopsctr/desired/staging", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := f.environments.Queue.Update(f.t.Context(), "gitopsctr/desired/staging", func(current *gitstate.Snapshot) ([]push.Change, error) {
 		var edits []gitstate.Edit
 		for _, file := range current.Files("") {
 			if _, kept := files[file.Path]; !kept {
@@ -115,7 +116,7 @@ func (f historyFixture) publish(files map[string]string) string {
 			}
 			edits = append(edits, gitstate.Edit{Path: path, Content: data})
 		}
-		return []gitstate.Change{{Message: "desired", Edits: edits}}, nil
+		return []push.Change{{Message: "desired", Edits: edits}}, nil
 	})
 	if err != nil {
 		f.t.Fatal(err)
@@ -127,7 +128,7 @@ func (f historyFixture) publish(files map[string]string) string {
 func (f historyFixture) observe() string {
 	f.t.Helper()
 	_, p := f.open(f.t, "")
-	result, err := f.store.Publisher.Update(f.t.Context(), "gitopsctr/observed/staging", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := f.environments.Queue.Update(f.t.Context(), "gitopsctr/observed/staging", func(*gitstate.Snapshot) ([]push.Change, error) {
 		var edits []gitstate.Edit
 		for _, name := range p.State.Names() {
 			u := p.State.Unit(name)
@@ -145,7 +146,7 @@ func (f historyFixture) observe() string {
 			}
 			edits = append(edits, gitstate.Edit{Path: resource.UnitPath(name, document.YAML), Content: data})
 		}
-		return []gitstate.Change{{Message: "observed", Edits: edits}}, nil
+		return []push.Change{{Message: "observed", Edits: edits}}, nil
 	})
 	if err != nil {
 		f.t.Fatal(err)

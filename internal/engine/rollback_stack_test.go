@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 )
 
 // TestRollbackOfAnEnvironmentWithAStack shows that everything is keyed by qualified names: the reference fails here.
@@ -202,8 +203,8 @@ func TestRollbackWaitsForEffects(t *testing.T) {
 		t.Helper()
 		edit.Path = held.Path()
 		edits := []gitstate.Edit{edit, {Path: resource.LeaseStorePath, Content: []byte("branch\n")}}
-		if _, err := f.store.Publisher.Update(t.Context(), "gitopsctr/leases", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-			return []gitstate.Change{{Message: "lease", Edits: edits}}, nil
+		if _, err := f.environments.Queue.Update(t.Context(), "gitopsctr/leases", func(*gitstate.Snapshot) ([]push.Change, error) {
+			return []push.Change{{Message: "lease", Edits: edits}}, nil
 		}); err != nil {
 			t.Fatal(err)
 		}

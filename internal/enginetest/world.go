@@ -155,8 +155,9 @@ func (w *World) open(ctx context.Context, streams *cli.IO, s cli.Settings) (*eng
 	commands := commandDriver{command.New(command.Options{Env: shell}), &w.commandEffects}
 	config := engine.Config{
 		Repository: w.Dir, Directory: w.Dir,
-		Git:   gitstate.Options{RemoteURL: w.URL, Environ: []string{}, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
-		Stdin: streams.In, Sink: s.Sink, Confirm: s.Confirm, ConfirmPlans: s.ConfirmPlans, Offline: s.Offline, Job: s.Job,
+		Git:       gitstate.Options{RemoteURL: w.URL, Environ: []string{}, Retry: gitstate.Retry{Delay: time.Microsecond}},
+		BatchWait: time.Microsecond,
+		Stdin:     streams.In, Sink: s.Sink, Confirm: s.Confirm, ConfirmPlans: s.ConfirmPlans, Offline: s.Offline, Job: s.Job,
 		Settings: runner.Settings{
 			Temp: temp, MaxParallel: 1, LeaseOwner: fmt.Sprint("run-", w.seconds.Add(1)), Now: w.now,
 			Drivers:    driver.NewRegistry(newSimulator(w.cloud), imageBuilder{cloud: w.cloud}, renderer{}, commands),

@@ -170,9 +170,10 @@ func (w *world) execute(ctx context.Context, j *job, address string, c command) 
 	}
 	e, err := engine.Open(ctx, engine.Config{
 		Repository: w.clone, Directory: w.clone,
-		Git:  gitstate.Options{RemoteURL: address, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
-		Sink: tracer{w, j},
-		Job:  environment.Job{SourceBranch: w.sourceBranch},
+		Git:       gitstate.Options{RemoteURL: address, Retry: gitstate.Retry{Delay: time.Microsecond}},
+		BatchWait: time.Microsecond,
+		Sink:      tracer{w, j},
+		Job:       environment.Job{SourceBranch: w.sourceBranch},
 		Settings: runner.Settings{
 			Temp: temp, MaxParallel: 1, LeaseOwner: j.name, Now: w.now,
 			Drivers:    driver.NewRegistry(simulator{cloud: w.cloud, job: j, deferred: w.deferred}, imageBuilder{cloud: w.cloud}),

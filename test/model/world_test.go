@@ -25,6 +25,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/unblock"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
@@ -63,6 +64,7 @@ type world struct {
 	jobs   []*job
 	// git is the test's own access to the remote.
 	git       *gitstate.Store
+	queue     *push.Queue
 	snapshots map[string]*gitstate.Snapshot
 	cache     *observed.Cache
 	// clone has the commits of main, but only the configuration files in its worktree.
@@ -85,6 +87,7 @@ func newWorld(t *testing.T, s settings, v versions) *world {
 	var err error
 	w.git, err = gitstate.Open(t.Context(), gitstate.Options{RemoteURL: w.serve(&job{name: "test"}), Dir: t.TempDir(), Now: w.now})
 	w.check(err)
+	w.queue = push.NewQueue(w.git, 0)
 	t.Cleanup(func() {
 		for _, j := range w.jobs {
 			j.finish()
@@ -149,8 +152,8 @@ func (w *world) release(name, version string) {
 }
 
 func (w *world) push(branch string, edits ...gitstate.Edit) {
-	_, err := w.git.Publisher.Update(w.t.Context(), branch, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-		return []gitstate.Change{{Message: "Edit", Edits: edits}}, nil
+	_, err := w.queue.Update(w.t.Context(), branch, func(*gitstate.Snapshot) ([]push.Change, error) {
+		return []push.Change{{Message: "Edit", Edits: edits}}, nil
 	})
 	w.check(err)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -64,12 +65,12 @@ func (p *Publisher) initialize(ctx context.Context, a *attempt) error {
 		return err
 	}
 	message := fmt.Sprintf("Initialize desired %s state", view.Environment)
-	result, err := p.Environments.Store.Publisher.Update(ctx, view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := p.Environments.Queue.Update(ctx, view.Refs.Desired, func(current *gitstate.Snapshot) ([]push.Change, error) {
 		if current.Revision() != "" {
 			return nil, nil
 		}
 		path := "environment" + view.Project.WriteFormat.Suffix()
-		return []gitstate.Change{{Message: message, Edits: []gitstate.Edit{{Path: path, Content: data}}}}, nil
+		return []push.Change{{Message: message, Edits: []gitstate.Edit{{Path: path, Content: data}}}}, nil
 	})
 	if err != nil {
 		return err

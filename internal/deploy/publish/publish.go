@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -139,8 +140,8 @@ func (p *Publisher) push(ctx context.Context, a *attempt) (Publication, error) {
 	withheld := false // set if Admit allows no edit, in which case it has reported why
 	ref, holdRef := a.view.Refs.Desired, a.view.HoldRef()
 	old := a.view.Desired.Revision()
-	result, err := p.Environments.Store.Publisher.UpdatePinned(ctx, ref, append(a.view.LeasePins(), holdRef),
-		func(current *gitstate.Snapshot, pinned map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
+	result, err := p.Environments.Queue.UpdatePinned(ctx, ref, append(a.view.LeasePins(), holdRef),
+		func(current *gitstate.Snapshot, pinned map[string]*gitstate.Snapshot) (_ []push.Change, err error) {
 			if current.Revision() != a.view.Desired.Revision() {
 				p.emitMoved(a.view)
 			}
@@ -158,7 +159,7 @@ func (p *Publisher) push(ctx context.Context, a *attempt) (Publication, error) {
 			if err != nil || withheld {
 				return nil, err
 			}
-			return []gitstate.Change{{Message: c.messageBy(p.By), Edits: edits}}, nil
+			return []push.Change{{Message: c.messageBy(p.By), Edits: edits}}, nil
 		})
 	if err != nil {
 		return Publication{}, err

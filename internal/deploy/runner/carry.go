@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
@@ -18,7 +19,7 @@ import (
 type CarriedReceipt struct {
 	// Result is the Unit's result once the Receipt is published.
 	Result
-	Change gitstate.Change
+	Change push.Change
 }
 
 // Carry returns the carried Receipt of a task. leases has the head of the lease branch. ok is false if the task has to go through Run,
@@ -59,13 +60,13 @@ func (w *Session) PublishCarried(ctx context.Context, base *environment.View, de
 	if !base.Gated() { // a gated branch is protected against every push
 		pins = append(pins, refs.Desired)
 	}
-	changes := make([]gitstate.Change, len(carried))
+	changes := make([]push.Change, len(carried))
 	for i, c := range carried {
 		changes[i] = c.Change
 	}
-	change := gitstate.Combine(changes)
+	change := push.Combine(changes)
 	var before, after *gitstate.Snapshot
-	err := store.Publisher.UpdateJointly(ctx, []string{refs.Desired, refs.Observed}, pins,
+	err := w.executor.Environments.Queue.UpdateJointly(ctx, []string{refs.Desired, refs.Observed}, pins,
 		func(heads map[string]*gitstate.Snapshot) ([]*gitstate.Snapshot, error) {
 			before = heads[refs.Observed]
 			touched := func(c CarriedReceipt) bool {

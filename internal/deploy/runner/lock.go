@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
@@ -23,7 +23,7 @@ type lock struct {
 	// kept is set in place of lease if the task runs under the lease of a state recovery; see lockForOperator.
 	kept *records.EffectLease
 	// release removes the lease, and is sent with the push that ends the task if possible. It is nil without leases.
-	release *gitstate.Extra
+	release *push.Extra
 	// journal is set if the task's attempt record may have been pushed with the lease.
 	journal *journal.Journal
 	// attemptPushed reports that the observed branch has accepted that record.
@@ -148,7 +148,7 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (unitLock *lock, wai
 		return &lock{file: f}, waited, err
 	}
 	unitLock = &lock{}
-	var attempt *gitstate.Extra
+	var attempt *push.Extra
 	if t.journal != nil && !t.MayRestamp() {
 		unitLock.journal = t.journal
 		attempt = t.journal.StartEarly()
@@ -167,7 +167,7 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (unitLock *lock, wai
 }
 
 // acquireLease takes the Unit's lease at the task's desired revision. attempt may be nil.
-func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.Extra) (*records.EffectLease, error) {
+func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *push.Extra) (*records.EffectLease, error) {
 	desired := t.view.Desired
 	snapshot, err := lease.SnapshotOf(desired, t.Unit.Name)
 	if err != nil {

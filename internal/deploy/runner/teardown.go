@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
@@ -156,12 +157,12 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 		return err
 	}
 	message := fmt.Sprintf("Record teardown of %s generation %d", evidence.QualifiedName, evidence.DeletionGeneration)
-	result, err := e.store.Publisher.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := e.Environments.Queue.Update(ctx, s.Refs.Observed, func(current *gitstate.Snapshot) ([]push.Change, error) {
 		edits := journal.RemovalEdits(current, append([]string{evidence.QualifiedName}, predecessors...)...)
 		if current.BlobID(evidence.Path()) == "" {
 			edits = append(edits, gitstate.Edit{Path: evidence.Path(), Content: data})
 		}
-		return []gitstate.Change{{Message: message, SharedSubject: "Record teardown of %d Units", Edits: edits}}, nil
+		return []push.Change{{Message: message, SharedSubject: "Record teardown of %d Units", Edits: edits}}, nil
 	})
 	if err != nil {
 		return fmt.Errorf("publish the teardown evidence: %w", err)
@@ -177,7 +178,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 		EffectLeaseRef: leaseRef,
 	}
 	message := "Finalize deletion of Unit " + u.Name
-	result, err := e.store.Publisher.Update(ctx, s.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := e.Environments.Queue.Update(ctx, s.Refs.Desired, func(current *gitstate.Snapshot) ([]push.Change, error) {
 		switch blob := current.BlobID(u.Path); {
 		case blob == "" && current.BlobID(tombstone.Path()) != "": // another run finalized it
 			return nil, nil
@@ -210,7 +211,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 			return nil, err
 		}
 		roots, err := finalizer.Cascade(current, state, u)
-		return []gitstate.Change{{Message: message, SharedSubject: together, Edits: slices.Concat(edits, blocks, roots)}}, err
+		return []push.Change{{Message: message, SharedSubject: together, Edits: slices.Concat(edits, blocks, roots)}}, err
 	})
 	if err != nil {
 		return fmt.Errorf("finalize the deletion: %w", err)
@@ -220,7 +221,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 }
 
 // emitCommit reports the commit of an update, if any.
-func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, message string) {
+func (e *Executor) emitCommit(plane, ref string, result push.Result, message string) {
 	if n := len(result.Commits); n > 0 {
 		e.Emit(report.RefUpdated{Plane: plane, Ref: ref, Old: result.Before.Revision(), New: result.Commits[n-1],
 			Message: message})

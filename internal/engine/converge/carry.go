@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -84,7 +85,7 @@ func (l *loop) carry(ctx context.Context, chain *carriedChain) error {
 	switch results, err := l.session.PublishCarried(ctx, l.view(), head, chain.receipts); {
 	case errors.Is(err, runner.ErrOvertaken):
 		l.carrier.overtaken++
-	case errors.Is(err, gitstate.ErrJointPushRefused):
+	case errors.Is(err, push.ErrJointRefused):
 		l.carrier.overtaken = maxOvertaken
 	case err != nil:
 		return err

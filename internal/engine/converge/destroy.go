@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
@@ -83,12 +84,12 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 	}
 	for _, root := range roots {
 		message := fmt.Sprintf("Finalize deletion of %s %s", root.Kind, root.Name)
-		result, err := l.op.Environments.Store.Publisher.Update(ctx, l.view().Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		result, err := l.op.Environments.Queue.Update(ctx, l.view().Refs.Desired, func(current *gitstate.Snapshot) ([]push.Change, error) {
 			if current.BlobID(root.Path) != root.Blob { // another run has changed or finalized it
 				return nil, nil
 			}
 			edits, err := finalizer.FinalizeRoot(current, root, "")
-			return []gitstate.Change{{Message: message, Edits: edits}}, err
+			return []push.Change{{Message: message, Edits: edits}}, err
 		})
 		if err != nil {
 			return fmt.Errorf("finalize the deletion of %s %s: %w", root.Kind, root.Name, err)

@@ -201,5 +201,5 @@ func (l *loop) drain() {
 
 // batchReceipts turns the batching of pushes to the observed branch on or off.
 func (l *loop) batchReceipts(on bool) {
-	l.op.Environments.Store.Publisher.SetBatching(l.view().Refs.Observed, on)
+	l.op.Environments.Queue.SetBatching(l.view().Refs.Observed, on)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // AdditionalRefs are updates of other branches that are sent in the same atomic push as a published branch. For example, a desired commit
-// is pushed with the pins that keep its source commits reachable. Unlike an Extra, they are required: if they fail, the publication fails.
+// is pushed with the pins that keep its source commits reachable. Unlike a push.Extra, they are required: without them, it is not published.
 type AdditionalRefs struct {
 	Updates []RefUpdate
 	// Fallbacks replace Updates, one after another, while the repository's rules reject the push. An empty one makes the refs optional.

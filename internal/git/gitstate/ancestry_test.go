@@ -8,12 +8,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 func TestIsAncestorDeepensPrivately(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	remote, ids := sourceRemote(t, 80)
+	remote, ids := storetest.SourceRemote(t, 80)
 	side := gittest.Run(t, remote, "commit-tree", "-m", "side", "-p", ids[40], ids[3]+"^{tree}")
 	gittest.Run(t, remote, "update-ref", "refs/heads/side", side)
 	for name, config := range map[string]map[string]string{
@@ -39,9 +40,9 @@ func TestIsAncestorDeepensPrivately(t *testing.T) {
 			{"unknown commit", strings.Repeat("ab", 20), ids[79], false},
 		} {
 			// From a shallow clone, and from nothing.
-			for place, s := range map[string]*gitstate.Store{
-				"clone":  open(t, gitstate.Options{Workspace: shallowClone(t, remote)}),
-				"remote": open(t, gitstate.Options{RemoteURL: remote}),
+			for place, s := range map[string]*storetest.Store{
+				"clone":  storetest.Open(t, gitstate.Options{Workspace: storetest.ShallowClone(t, remote)}),
+				"remote": storetest.Open(t, gitstate.Options{RemoteURL: remote}),
 			} {
 				if got, err := s.History.IsAncestor(ctx, c.ancestor, c.descendant); err != nil || got != c.want {
 					t.Errorf("%s, %s, %s: IsAncestor = %v, %v; want %v", name, place, c.title, got, err, c.want)
@@ -54,9 +55,9 @@ func TestIsAncestorDeepensPrivately(t *testing.T) {
 // A commit that was pushed after the last look at the remote is there too.
 func TestIsOnRemoteLooksAgain(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 3)
+	remote, ids := storetest.SourceRemote(t, 3)
 	next := gittest.Run(t, remote, "commit-tree", "-m", "next", "-p", ids[2], ids[2]+"^{tree}")
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	onRemote := func(revision string) bool {
 		t.Helper()
 		on, err := s.History.IsOnRemote(t.Context(), revision, func(branch string) bool { return branch == "ours" })
@@ -78,10 +79,10 @@ func TestIsOnRemoteLooksAgain(t *testing.T) {
 func TestFilesAreReadAfterDeepening(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	remote, ids := sourceRemote(t, 4)
+	remote, ids := storetest.SourceRemote(t, 4)
 	gittest.Run(t, remote, "config", "uploadpack.allowFilter", "true")
 	gittest.Run(t, remote, "config", "uploadpack.allowReachableSHA1InWant", "true")
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	if ok, err := s.History.IsAncestor(ctx, ids[0], ids[3]); err != nil || !ok {
 		t.Fatalf("IsAncestor = %v, %v", ok, err)
 	}
@@ -92,15 +93,15 @@ func TestFilesAreReadAfterDeepening(t *testing.T) {
 	if data, err := snapshot.ReadFile("n"); err != nil || string(data) != "1\n" {
 		t.Errorf("n = %q, %v", data, err)
 	}
-	if data, err := fetch(t, s, "main").ReadFile("n"); err != nil || string(data) != "3\n" {
+	if data, err := storetest.Fetch(t, s, "main").ReadFile("n"); err != nil || string(data) != "3\n" {
 		t.Errorf("n of main = %q, %v", data, err)
 	}
 }
 
 func TestIsAncestorWithoutAnswer(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 2)
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	remote, ids := storetest.SourceRemote(t, 2)
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	if _, err := s.History.IsAncestor(t.Context(), ids[0], strings.Repeat("cd", 20)); err == nil {
 		t.Error("descendant unknown to everybody: want an error")
 	}
@@ -145,7 +146,7 @@ func TestIsAncestorDoesNotTrustDates(t *testing.T) {
 
 func TestIsAncestorFetchesALongHistoryOnce(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 4600)
+	remote, ids := storetest.SourceRemote(t, 4600)
 	s, downloads := openCounting(t, remote, true)
 	s.Remote.Prefetch(t.Context(), ids[100:101])
 	downloads.Store(0)

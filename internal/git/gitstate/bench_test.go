@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // bigRemote is a bare repository whose branch state has n Receipts of about 3 kB that resemble each other, and packed.
@@ -38,7 +39,7 @@ func BenchmarkFetchAndRead(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				if got := len(contents(b, fetch(b, s, "state"))); got != n {
+				if got := len(storetest.Contents(b, storetest.Fetch(b, &storetest.Store{Store: s}, "state"))); got != n {
 					b.Fatalf("read %d files", got)
 				}
 				if err := s.Close(); err != nil {
@@ -55,10 +56,10 @@ func BenchmarkFetchAndRead(b *testing.B) {
 			}
 		})
 		b.Run(fmt.Sprintf("store-read-only/%d", n), func(b *testing.B) {
-			s := open(b, gitstate.Options{RemoteURL: remote})
-			snapshot := fetch(b, s, "state")
+			s := storetest.Open(b, gitstate.Options{RemoteURL: remote})
+			snapshot := storetest.Fetch(b, s, "state")
 			for b.Loop() {
-				contents(b, snapshot)
+				storetest.Contents(b, snapshot)
 			}
 		})
 		b.Run(fmt.Sprintf("store-read-clone/%d", n), func(b *testing.B) {
@@ -77,7 +78,7 @@ func BenchmarkFetchAndRead(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				contents(b, snapshot)
+				storetest.Contents(b, snapshot)
 				if err := s.Close(); err != nil {
 					b.Fatal(err)
 				}
@@ -116,10 +117,10 @@ func readWithGit(b *testing.B, dir string, n int) {
 // BenchmarkPublishReceipt publishes one changed file of many.
 func BenchmarkPublishReceipt(b *testing.B) {
 	remote := bigRemote(b, 1000)
-	s := open(b, gitstate.Options{RemoteURL: remote})
+	s := storetest.Open(b, gitstate.Options{RemoteURL: remote})
 	i := 0
 	for b.Loop() {
 		i++
-		publish(b, s, "state", "Observe", map[string]string{fmt.Sprintf("units/unit-%d.yaml", i%1000): fmt.Sprintln(i)})
+		storetest.Publish(b, s, "state", "Observe", map[string]string{fmt.Sprintf("units/unit-%d.yaml", i%1000): fmt.Sprintln(i)})
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // The answers are the same with and without Git. The test is not parallel, because it changes PATH.
@@ -46,7 +47,7 @@ func TestQuestionsAboutTheClone(t *testing.T) {
 			}
 			for _, path := range []string{os.Getenv("PATH"), ""} {
 				t.Setenv("PATH", path)
-				s := open(t, gitstate.Options{Workspace: clone, Environ: []string{"GIT_CONFIG_NOSYSTEM=1", "GIT_TRACE2=" + trace}})
+				s := storetest.Open(t, gitstate.Options{Workspace: clone, Environ: []string{"GIT_CONFIG_NOSYSTEM=1", "GIT_TRACE2=" + trace}})
 				got := answers{Current: s.Clone.CurrentBranch(), Default: s.Clone.KnownDefaultBranch("origin"), User: s.Clone.UserName()}
 				_, got.Head = s.Known(t.Context(), "HEAD")
 				_, got.HasMain = s.KnownBranch(t.Context(), "refs/heads/main")

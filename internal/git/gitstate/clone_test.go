@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // fingerprint describes every file below a directory.
@@ -48,12 +49,12 @@ func fingerprint(t *testing.T, dir string) map[string]string {
 func TestCloneIsNeverWritten(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	remote, ids := sourceRemote(t, 6)
-	clone := shallowClone(t, remote)
+	remote, ids := storetest.SourceRemote(t, 6)
+	clone := storetest.ShallowClone(t, remote)
 	gittest.Write(t, filepath.Join(clone, "untracked"), "u")
 	before := fingerprint(t, clone)
 
-	s := open(t, gitstate.Options{Workspace: filepath.Join(clone, "dir")})
+	s := storetest.Open(t, gitstate.Options{Workspace: filepath.Join(clone, "dir")})
 	if got, err := s.Resolve(ctx, "HEAD"); err != nil || got != ids[5] {
 		t.Fatalf("HEAD = %s, %v; want %s", got, err, ids[5])
 	}
@@ -61,7 +62,7 @@ func TestCloneIsNeverWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "5\n"}, contents(t, source)); diff != "" {
+	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "5\n"}, storetest.Contents(t, source)); diff != "" {
 		t.Errorf("source (-want +got):\n%s", diff)
 	}
 	if _, err := s.SourceSnapshot(ctx, ids[2]); err != nil {
@@ -70,8 +71,8 @@ func TestCloneIsNeverWritten(t *testing.T) {
 	if got, err := s.History.IsAncestor(ctx, ids[0], ids[5]); err != nil || !got {
 		t.Errorf("IsAncestor = %v, %v; want true", got, err)
 	}
-	publish(t, s, "gitopsctr/desired/dev", "m", map[string]string{"f": "1"})
-	publish(t, s, "gitopsctr/desired/dev", "m", map[string]string{"f": "2"})
+	storetest.Publish(t, s, "gitopsctr/desired/dev", "m", map[string]string{"f": "1"})
+	storetest.Publish(t, s, "gitopsctr/desired/dev", "m", map[string]string{"f": "2"})
 	w, err := s.Clone.WorktreeFiles(ctx)
 	if err != nil {
 		t.Fatal(err)
@@ -87,7 +88,7 @@ func TestCloneIsNeverWritten(t *testing.T) {
 func TestResolve(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	remote, ids := sourceRemote(t, 3)
+	remote, ids := storetest.SourceRemote(t, 3)
 	clone := filepath.Join(t.TempDir(), "clone")
 	gittest.Run(t, ".", "clone", "--quiet", remote, clone)
 	gittest.Run(t, clone, "tag", "--annotate", "--message=t", "v1", ids[1])
@@ -97,7 +98,7 @@ func TestResolve(t *testing.T) {
 	linked := filepath.Join(t.TempDir(), "linked")
 	gittest.Run(t, clone, "worktree", "add", "--quiet", "--detach", linked, ids[0])
 
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 	for revision, want := range map[string]string{
 		"HEAD": ids[2], "main": ids[2], "origin/main": ids[2], "refs/heads/feature/x": ids[0], "feature/x": ids[0],
 		"v1": ids[1], ids[1]: ids[1], ids[1][:10]: ids[1], ids[1][:7]: ids[1], ids[2][:6]: ids[0], ids[2][:8]: ids[2], "HEAD~1": ids[1], "HEAD^": ids[1],
@@ -112,7 +113,7 @@ func TestResolve(t *testing.T) {
 			t.Errorf("Resolve(%q) = %s, want an error", revision, got)
 		}
 	}
-	if got, err := open(t, gitstate.Options{Workspace: linked}).Resolve(ctx, "HEAD"); err != nil || got != ids[0] {
+	if got, err := storetest.Open(t, gitstate.Options{Workspace: linked}).Resolve(ctx, "HEAD"); err != nil || got != ids[0] {
 		t.Errorf("HEAD of a linked worktree = %s, %v; want %s", got, err, ids[0])
 	}
 	// A commit made while the store is open.
@@ -126,8 +127,8 @@ func TestResolve(t *testing.T) {
 
 func TestResolveNeedsPushedCommit(t *testing.T) {
 	t.Parallel()
-	remote, _ := sourceRemote(t, 1)
-	s := open(t, gitstate.Options{Workspace: shallowClone(t, remote)})
+	remote, _ := storetest.SourceRemote(t, 1)
+	s := storetest.Open(t, gitstate.Options{Workspace: storetest.ShallowClone(t, remote)})
 	_, err := s.Resolve(t.Context(), strings.Repeat("ab", 20))
 	if err == nil || !strings.Contains(err.Error(), "push it first") {
 		t.Errorf("error = %v, want one that says to push the commit", err)
@@ -136,22 +137,22 @@ func TestResolveNeedsPushedCommit(t *testing.T) {
 
 func TestObjectsOfAlternatesAreRead(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 2)
+	remote, ids := storetest.SourceRemote(t, 2)
 	clone := filepath.Join(t.TempDir(), "clone")
 	gittest.Run(t, ".", "clone", "--quiet", "--shared", remote, clone)
-	s := open(t, gitstate.Options{Workspace: clone, RemoteURL: filepath.Join(t.TempDir(), "nowhere")})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone, RemoteURL: filepath.Join(t.TempDir(), "nowhere")})
 	snapshot, err := s.SourceSnapshot(t.Context(), ids[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "0\n"}, contents(t, snapshot)); diff != "" {
+	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "0\n"}, storetest.Contents(t, snapshot)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
 func TestRootAndRemoteURL(t *testing.T) {
 	t.Parallel()
-	remote, _ := sourceRemote(t, 1)
+	remote, _ := storetest.SourceRemote(t, 1)
 	clone := filepath.Join(t.TempDir(), "clone")
 	gittest.Run(t, ".", "clone", "--quiet", remote, clone)
 	gittest.Run(t, clone, "config", "url."+filepath.Dir(remote)+"/.insteadOf", "short:")
@@ -164,12 +165,12 @@ func TestRootAndRemoteURL(t *testing.T) {
 	if got, err := gitstate.Root(filepath.Join(clone, "dir")); err != nil || got != want {
 		t.Errorf("Root = %s, %v; want %s", got, err, want)
 	}
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 	if got := s.Remote.URL(); got != remote {
 		t.Errorf("RemoteURL = %s, want %s", got, remote)
 	}
-	fetch(t, s, "main")
-	if got := open(t, gitstate.Options{Workspace: clone, RemoteName: "secret"}).Remote.URL(); got != "https://git.example.com/x.git" {
+	storetest.Fetch(t, s, "main")
+	if got := storetest.Open(t, gitstate.Options{Workspace: clone, RemoteName: "secret"}).Remote.URL(); got != "https://git.example.com/x.git" {
 		t.Errorf("RemoteURL = %s, want it without user and password", got)
 	}
 	if _, err := gitstate.Root(t.TempDir()); err == nil {
@@ -183,7 +184,7 @@ func TestRootAndRemoteURL(t *testing.T) {
 
 func TestRelativeRemoteURL(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 1)
+	remote, ids := storetest.SourceRemote(t, 1)
 	clone := filepath.Join(t.TempDir(), "clone")
 	gittest.Run(t, ".", "clone", "--quiet", remote, clone)
 	relative, err := filepath.Rel(clone, remote)
@@ -191,7 +192,7 @@ func TestRelativeRemoteURL(t *testing.T) {
 		t.Fatal(err)
 	}
 	gittest.Run(t, clone, "remote", "set-url", "origin", relative)
-	if got := fetch(t, open(t, gitstate.Options{Workspace: clone}), "main").Revision(); got != ids[0] {
+	if got := storetest.Fetch(t, storetest.Open(t, gitstate.Options{Workspace: clone}), "main").Revision(); got != ids[0] {
 		t.Errorf("want %s, got %s", ids[0], got)
 	}
 }
@@ -199,7 +200,7 @@ func TestRelativeRemoteURL(t *testing.T) {
 // messyClone is a clone with every sort of file in its working directory, and the files that count.
 func messyClone(t *testing.T) (clone string, want map[string]fs.FileMode) {
 	t.Helper()
-	remote, _ := sourceRemote(t, 1)
+	remote, _ := storetest.SourceRemote(t, 1)
 	clone = filepath.Join(t.TempDir(), "clone")
 	gittest.Run(t, ".", "clone", "--quiet", remote, clone)
 	gittest.Write(t, filepath.Join(clone, ".gitignore"), "*.log\n/build/\n")
@@ -237,7 +238,7 @@ func messyClone(t *testing.T) (clone string, want map[string]fs.FileMode) {
 	}
 }
 
-func checkWorktree(t *testing.T, s *gitstate.Store, want map[string]fs.FileMode) {
+func checkWorktree(t *testing.T, s *storetest.Store, want map[string]fs.FileMode) {
 	t.Helper()
 	w, err := s.Clone.WorktreeFiles(t.Context())
 	if err != nil {
@@ -274,7 +275,7 @@ func checkWorktree(t *testing.T, s *gitstate.Store, want map[string]fs.FileMode)
 func TestWorktreeFiles(t *testing.T) {
 	t.Parallel()
 	clone, want := messyClone(t)
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 	checkWorktree(t, s, want)
 }
 
@@ -282,14 +283,14 @@ func TestIgnoredPaths(t *testing.T) {
 	t.Parallel()
 	clone, _ := messyClone(t)
 	gittest.Write(t, filepath.Join(clone, ".gitignore"), "*.log\nenv*/\n!kept.log\n")
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 	paths := []string{"tracked.log", "kept.log", "new.log", "new.yaml", "deployment/environments/dev/a.yaml"}
 	want := []gitstate.IgnoredPath{{Path: "new.log", Rule: ".gitignore:1: *.log"}, {Path: paths[4], Rule: ".gitignore:2: env*/"}}
 	got, err := s.Clone.Ignored(t.Context(), paths)
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
 		t.Errorf("with Git: %v (-want +got):\n%s", err, diff)
 	}
-	got, err = gitstate.IgnoredWithoutGit(s, paths)
+	got, err = gitstate.IgnoredWithoutGit(s.Store, paths)
 	if diff := cmp.Diff([]gitstate.IgnoredPath{{Path: "new.log"}, {Path: paths[4]}}, got); diff != "" || err != nil {
 		t.Errorf("without Git: %v (-want +got):\n%s", err, diff)
 	}
@@ -301,8 +302,8 @@ func TestIgnoredPaths(t *testing.T) {
 func TestWorktreeListWithoutGit(t *testing.T) {
 	t.Parallel()
 	clone, want := messyClone(t)
-	s := open(t, gitstate.Options{Workspace: clone})
-	paths, err := gitstate.ListFilesWithoutGit(t.Context(), s)
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
+	paths, err := gitstate.ListFilesWithoutGit(t.Context(), s.Store)
 	if err != nil {
 		t.Fatal(err)
 	}

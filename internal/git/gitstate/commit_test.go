@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 const vectors = "../../../testdata/vectors/f-promotion"
@@ -30,8 +31,8 @@ func at(seconds int64) func() time.Time {
 
 func TestTreeVector(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
-	tree, err := s.Committer.BuildTree(nil, edits(map[string]string{"a/b/x": "hi\n", "run": "#!\n"}))
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	tree, err := s.Committer.BuildTree(nil, storetest.Edits(map[string]string{"a/b/x": "hi\n", "run": "#!\n"}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,8 +45,8 @@ func TestTreeVector(t *testing.T) {
 func TestCommitVectors(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	initial := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Now: at(1796009304)})
-	tree, err := initial.Committer.BuildTree(nil, edits(map[string]string{
+	initial := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Now: at(1796009304)})
+	tree, err := initial.Committer.BuildTree(nil, storetest.Edits(map[string]string{
 		"environment.yaml": readVector(t, "promotion-candidate/init-environment.yaml"),
 	}))
 	if err != nil {
@@ -80,8 +81,8 @@ func TestCommitVectors(t *testing.T) {
 	} else if err != nil {
 		t.Fatal(err)
 	}
-	candidate := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Now: at(1796009310)})
-	tree, err = candidate.Committer.BuildTree(nil, edits(files))
+	candidate := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Now: at(1796009310)})
+	tree, err = candidate.Committer.BuildTree(nil, storetest.Edits(files))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,12 +100,12 @@ func TestCommitIsWhatGitReads(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
 	zone := time.FixedZone("", -(3*3600 + 30*60))
-	s := open(t, gitstate.Options{
+	s := storetest.Open(t, gitstate.Options{
 		RemoteURL: remote,
 		Identity:  gitstate.Identity{Name: "Bad <Name>\n", Email: "bot@example.com"},
 		Now:       func() time.Time { return time.Unix(1700000000, 5).In(zone) },
 	})
-	r := publish(t, s, "gitopsctr/observed/dev", "Observe app\n\nBody: é", map[string]string{"units/app.yaml": "x\n"})
+	r := storetest.Publish(t, s, "gitopsctr/observed/dev", "Observe app\n\nBody: é", map[string]string{"units/app.yaml": "x\n"})
 	want := "tree " + r.After.TreeID() + "\nauthor Bad Name <bot@example.com> 1700000000 -0330\n" +
 		"committer Bad Name <bot@example.com> 1700000000 -0330\n\nObserve app\n\nBody: é"
 	if diff := cmp.Diff(want, gittest.Run(t, remote, "cat-file", "commit", "gitopsctr/observed/dev")); diff != "" {
@@ -172,8 +173,8 @@ func TestBuildTree(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
-			start := publish(t, s, "b", "base", base).After
+			s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+			start := storetest.Publish(t, s, "b", "base", base).After
 			tree, err := s.Committer.BuildTree(start, c.edits)
 			if c.wantErr != "" {
 				if err == nil || !strings.Contains(err.Error(), c.wantErr) {
@@ -188,11 +189,11 @@ func TestBuildTree(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(c.want, contents(t, commit)); diff != "" {
+			if diff := cmp.Diff(c.want, storetest.Contents(t, commit)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 			// A tree does not depend on how it came about.
-			fresh, err := s.Committer.BuildTree(nil, edits(c.want))
+			fresh, err := s.Committer.BuildTree(nil, storetest.Edits(c.want))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -205,8 +206,8 @@ func TestBuildTree(t *testing.T) {
 
 func TestBuildTreeCopiesBlobs(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
-	start := publish(t, s, "b", "base", map[string]string{"f": "content"}).After
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	start := storetest.Publish(t, s, "b", "base", map[string]string{"f": "content"}).After
 	id, _ := start.Blob("f")
 	tree, err := s.Committer.BuildTree(start, []gitstate.Edit{{Path: "copy/f", Blob: id}})
 	if err != nil {
@@ -216,20 +217,20 @@ func TestBuildTreeCopiesBlobs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(map[string]string{"f": "content", "copy/f": "content"}, contents(t, commit)); diff != "" {
+	if diff := cmp.Diff(map[string]string{"f": "content", "copy/f": "content"}, storetest.Contents(t, commit)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
 func TestBuildTreeDropsExecutableBits(t *testing.T) {
 	t.Parallel()
-	remote, _ := sourceRemote(t, 1)
+	remote, _ := storetest.SourceRemote(t, 1)
 	blob := gittest.Run(t, remote, "rev-parse", "main:n")
 	inner := gittest.Input(t, remote, "100755 blob "+blob+"\trun\n", "mktree")
 	outer := gittest.Input(t, remote, "040000 tree "+inner+"\tbin\n", "mktree")
 	gittest.Run(t, remote, "update-ref", "refs/heads/x", gittest.Run(t, remote, "commit-tree", "-m", "x", outer))
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	publish(t, s, "x", "next", map[string]string{"f": "1"})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	storetest.Publish(t, s, "x", "next", map[string]string{"f": "1"})
 	want := "100644 bin/run\n100644 f"
 	if got := gittest.Run(t, remote, "ls-tree", "-r", "--format=%(objectmode) %(path)", "x"); got != want {
 		t.Errorf("want %q, got %q", want, got)

@@ -11,12 +11,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // Every revision resolves as it does for Git. Without the Git binary it may also be refused, but never differs.
 func TestRevisionsMatchGit(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 4)
+	remote, ids := storetest.SourceRemote(t, 4)
 	clone := t.TempDir()
 	gittest.Run(t, "", "clone", "--quiet", remote, clone)
 	merge := gittest.Run(t, clone, "commit-tree", "-m", "octopus", "-p", ids[3], "-p", ids[1], "-p", ids[2], "HEAD^{tree}")
@@ -35,7 +36,7 @@ func TestRevisionsMatchGit(t *testing.T) {
 		}
 		return revision
 	}
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 	names := []string{"", "HEAD", "@", "@{-1}", "FETCH_HEAD", "origin", "nested", "both", "config", "missing", ":/commit 1", ids[3][:6], merge[:9], merge}
 	suffixes := []string{"", "~", "~2", "~9", "^0", "^3", "^4", "^2~", "^{}", "^{tree}", "^{/commit 1}", "@{upstream}", "@{1}", ":n", "..main", " x"}
 	for _, name := range names {
@@ -45,7 +46,7 @@ func TestRevisionsMatchGit(t *testing.T) {
 			if got, err := s.Resolve(t.Context(), revision); want != got {
 				t.Errorf("%q: want %q, got %q, %v", revision, want, got, err)
 			}
-			got, err := gitstate.ResolveWithoutGit(s, revision)
+			got, err := gitstate.ResolveWithoutGit(s.Store, revision)
 			if required := want != "" && !strings.ContainsAny(revision, "{:"); err == nil && want != got || err != nil && required {
 				t.Errorf("%q without Git: want %q, got %q, %v", revision, want, got, err)
 			}
@@ -89,18 +90,18 @@ func TestObjectLayoutsMatchGit(t *testing.T) {
 				gittest.Write(t, filepath.Join(clone, path), want[path])
 			}
 			gittest.Commit(t, clone, "files")
-			openedBefore := open(t, gitstate.Options{Workspace: clone})
+			openedBefore := storetest.Open(t, gitstate.Options{Workspace: clone})
 			if _, err := openedBefore.Resolve(t.Context(), "HEAD"); err != nil {
 				t.Fatal(err)
 			}
 			arrange(t, clone)
 			gittest.Run(t, clone, "fsck", "--strict")
-			for _, s := range []*gitstate.Store{openedBefore, open(t, gitstate.Options{Workspace: clone})} {
+			for _, s := range []*storetest.Store{openedBefore, storetest.Open(t, gitstate.Options{Workspace: clone})} {
 				head, err := s.SourceSnapshot(t.Context(), gittest.Run(t, clone, "rev-parse", "HEAD"))
 				if err != nil {
 					t.Fatal(err)
 				}
-				if diff := cmp.Diff(want, contents(t, head)); diff != "" {
+				if diff := cmp.Diff(want, storetest.Contents(t, head)); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)
 				}
 			}
@@ -117,7 +118,7 @@ func TestPushHistoryWithSubmodule(t *testing.T) {
 	gittest.Write(t, filepath.Join(clone, "theme"), "now a file")
 	gittest.Commit(t, clone, "file")
 	head := gittest.Run(t, clone, "rev-parse", "HEAD")
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 	if ok, err := s.EnsurePushable(t.Context(), head); !ok || err != nil {
 		t.Fatalf("the commit cannot be pushed: %v", err)
 	}
@@ -132,10 +133,10 @@ func TestPushHistoryWithSubmodule(t *testing.T) {
 // Git's default server only serves the tips of refs. Recent history must still not download the old one.
 func TestRecentHistoryLeavesOldCommitsOnServer(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 300)
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	remote, ids := storetest.SourceRemote(t, 300)
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	visited := 0
-	err := s.History.Walk(t.Context(), fetch(t, s, "main").Revision(), func(*gitstate.Snapshot) (bool, error) {
+	err := s.History.Walk(t.Context(), storetest.Fetch(t, s, "main").Revision(), func(*gitstate.Snapshot) (bool, error) {
 		visited++
 		return visited < 50, nil
 	})

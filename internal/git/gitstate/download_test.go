@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // No kind of fetch downloads a file again that the checkout has.
@@ -33,26 +34,26 @@ func TestDownloadsOmitTheCheckout(t *testing.T) {
 			ids = append(ids, gittest.Run(t, work, "rev-parse", "HEAD"))
 		}
 		gittest.Run(t, work, "push", "--quiet", "origin", ids[2]+":refs/heads/main", "HEAD:refs/heads/next")
-		clone := shallowClone(t, remote)
+		clone := storetest.ShallowClone(t, remote)
 
-		for name, first := range map[string]func(*gitstate.Store) error{
-			"commits":  func(*gitstate.Store) error { return nil },
-			"prefetch": func(s *gitstate.Store) error { s.Remote.Prefetch(t.Context(), ids); return nil },
-			"branch": func(s *gitstate.Store) error {
+		for name, first := range map[string]func(*storetest.Store) error{
+			"commits":  func(*storetest.Store) error { return nil },
+			"prefetch": func(s *storetest.Store) error { s.Remote.Prefetch(t.Context(), ids); return nil },
+			"branch": func(s *storetest.Store) error {
 				_, err := s.Remote.Fetch(t.Context(), "next")
 				return err
 			},
-			"walk through the checkout": func(s *gitstate.Store) error {
+			"walk through the checkout": func(s *storetest.Store) error {
 				return s.History.Walk(t.Context(), ids[3], func(*gitstate.Snapshot) (bool, error) { return true, nil })
 			},
-			"ancestry without filters": func(s *gitstate.Store) error {
+			"ancestry without filters": func(s *storetest.Store) error {
 				_, err := s.History.IsAncestor(t.Context(), ids[0], ids[3])
 				return err
 			},
 		} {
 			t.Run(name+"/byID="+byID, func(t *testing.T) {
 				url, sent := serveCounting(t, remote)
-				s := open(t, gitstate.Options{Workspace: clone, RemoteURL: url, Credentials: tokenFor(url)})
+				s := storetest.Open(t, gitstate.Options{Workspace: clone, RemoteURL: url, Credentials: tokenFor(url)})
 				if err := first(s); err != nil {
 					t.Fatal(err)
 				}
@@ -61,7 +62,7 @@ func TestDownloadsOmitTheCheckout(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					if files := contents(t, commit); files["n"] != fmt.Sprint(i) || files["video"] != string(video) {
+					if files := storetest.Contents(t, commit); files["n"] != fmt.Sprint(i) || files["video"] != string(video) {
 						t.Errorf("commit %d has the wrong files", i)
 					}
 				}
@@ -89,7 +90,7 @@ func TestHeaderInFetchesOneBranch(t *testing.T) {
 	}
 	gittest.Run(t, work, "push", "--quiet", "origin", ids[1]+":refs/heads/main", "HEAD:refs/heads/other")
 	url, sent := serveCounting(t, remote)
-	s := open(t, gitstate.Options{Workspace: shallowClone(t, remote), RemoteURL: url, Credentials: tokenFor(url)})
+	s := storetest.Open(t, gitstate.Options{Workspace: storetest.ShallowClone(t, remote), RemoteURL: url, Credentials: tokenFor(url)})
 
 	header, err := s.History.HeaderIn(t.Context(), ids[1], ids[0])
 	if err != nil || header.Message != "Change 0\n" {
@@ -103,8 +104,8 @@ func TestHeaderInFetchesOneBranch(t *testing.T) {
 // A server may require multi_ack, as Azure Repos does, or accept only commits in have lines.
 func TestDownloadsFromStricterServers(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 4)
-	clone := shallowClone(t, remote)
+	remote, ids := storetest.SourceRemote(t, 4)
+	clone := storetest.ShallowClone(t, remote)
 	tree := gittest.Run(t, remote, "rev-parse", "main^{tree}")
 	hasTree := func(request string) bool { return strings.Contains(request, "have "+tree) }
 	for name, c := range map[string]struct {
@@ -128,13 +129,13 @@ func TestDownloadsFromStricterServers(t *testing.T) {
 				}
 				next.ServeHTTP(w, r)
 			})
-			s := open(t, gitstate.Options{Workspace: clone, RemoteURL: url, Credentials: tokenFor(url)})
+			s := storetest.Open(t, gitstate.Options{Workspace: clone, RemoteURL: url, Credentials: tokenFor(url)})
 			for i, id := range ids {
 				commit, err := s.SourceSnapshot(t.Context(), id)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if files := contents(t, commit); files["n"] != fmt.Sprintln(i) || files["dir/stable"] != "stable\n" {
+				if files := storetest.Contents(t, commit); files["n"] != fmt.Sprintln(i) || files["dir/stable"] != "stable\n" {
 					t.Errorf("commit %d has the files %q", i, files)
 				}
 			}

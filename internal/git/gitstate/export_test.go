@@ -33,20 +33,6 @@ func SetIdleTimeout(s *Store, limit time.Duration) { s.Remote.conn.IdleTimeout =
 // SetBestEffortTime sets how long the fetches of BestEffortLog may take.
 func SetBestEffortTime(s *Store, limit time.Duration) { s.History.budget.timeLeft = limit }
 
-// TookLong has the last publication of a branch taken an hour.
-func TookLong(s *Store, ref string) {
-	q := s.Publisher.queue(ref)
-	q.published(time.Now().Add(-time.Hour), time.Now(), nil)
-}
-
-// Waiting is how many updates of a branch wait for their turn.
-func Waiting(s *Store, ref string) int {
-	q := s.Publisher.queue(ref)
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return len(q.waiting)
-}
-
 // Root returns the top level of the worktree that contains dir.
 func Root(dir string) (string, error) {
 	c, err := openClone(dir)

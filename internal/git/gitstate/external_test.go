@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -16,7 +17,7 @@ import (
 func TestExternalRepositoryIsReadWithItsOwnToken(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	other, ids := sourceRemote(t, 5)
+	other, ids := storetest.SourceRemote(t, 5)
 	gittest.Run(t, other, "branch", "old", ids[3])
 	gittest.Run(t, other, "tag", "-a", "-m", "tagged", "v1", ids[2])
 	var sent atomic.Int64
@@ -24,8 +25,8 @@ func TestExternalRepositoryIsReadWithItsOwnToken(t *testing.T) {
 		counting := &countingWriter{ResponseWriter: w, n: &sent}
 		next.ServeHTTP(counting, r)
 	})
-	s := open(t, gitstate.Options{RemoteURL: remote, ExternalCredentials: tokenFor(url)})
-	publish(t, s, "b", "one", map[string]string{"f": "1"})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote, ExternalCredentials: tokenFor(url)})
+	storetest.Publish(t, s, "b", "one", map[string]string{"f": "1"})
 	x, err := s.Externals.Open(t.Context(), url)
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +62,7 @@ func TestExternalRepositoryIsReadWithItsOwnToken(t *testing.T) {
 		t.Errorf("the remote has %s commits of the history, want 5", got)
 	}
 	before := sent.Load()
-	again := open(t, gitstate.Options{RemoteURL: remote})
+	again := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	if _, err := again.Remote.Heads(t.Context(), ""); err != nil {
 		t.Fatal(err)
 	}
@@ -91,8 +92,8 @@ func (w *countingWriter) Write(p []byte) (int, error) {
 // A commit whose pin is lost is taken from where it came from.
 func TestLostCommitIsFoundExternalRepository(t *testing.T) {
 	t.Parallel()
-	other, ids := sourceRemote(t, 2)
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	other, ids := storetest.SourceRemote(t, 2)
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	if _, err := s.SourceSnapshot(t.Context(), ids[1]); err == nil {
 		t.Fatal("it is there already")
 	}

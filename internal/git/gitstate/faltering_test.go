@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // serveRefusing serves a repository, and refuses the pushes that refuses selects by their number of refs. The last ref gets the reason.
@@ -61,7 +62,7 @@ func TestAFalteringServerIsTriedAgain(t *testing.T) {
 			remote := gittest.Bare(t)
 			var pushes atomic.Int32
 			url := serveRefusing(t, remote, c.reason, func(refs int) bool { return int(pushes.Add(1)) <= c.pushes || refs > c.maxRefs })
-			s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+			s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
 			s.Publisher.SetAdditionalRefs("b", func(_ context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 				refs := []gitstate.RefUpdate{{Ref: "lock", New: head.Revision()}, {Ref: "pin", New: head.Revision()}}
 				return gitstate.AdditionalRefs{Updates: refs, Fallbacks: [][]gitstate.RefUpdate{refs[:1]}}, nil
@@ -69,7 +70,7 @@ func TestAFalteringServerIsTriedAgain(t *testing.T) {
 
 			files := map[string]string{"f": "1"}
 			if !c.candidate {
-				publish(t, s, "b", "m", files)
+				storetest.Publish(t, s, "b", "m", files)
 			} else if _, err := s.Publisher.Publish(t.Context(), "b", next(t, s, gitstate.EmptySnapshot(), files).Revision(), ""); err != nil {
 				t.Fatal(err)
 			}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -57,7 +58,7 @@ func TestFaultyHTTPServer(t *testing.T) {
 		for _, publishes := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/publishes=%v", name, publishes), func(t *testing.T) {
 				t.Parallel()
-				remote, ids := sourceRemote(t, 1)
+				remote, ids := storetest.SourceRemote(t, 1)
 				var faulty atomic.Bool
 				var seen atomic.Int32
 				url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
@@ -71,20 +72,20 @@ func TestFaultyHTTPServer(t *testing.T) {
 				if tc.times > 0 { // the server recovers, and the window must not close first on a busy machine
 					o.Retry.Window = time.Minute
 				}
-				s := open(t, o)
-				publish(t, s, "state", "m", map[string]string{"a": "1"})
+				s := storetest.Open(t, o)
+				storetest.Publish(t, s, "state", "m", map[string]string{"a": "1"})
 				switch name {
 				case "silent":
-					gitstate.SetIdleTimeout(s, 300*time.Millisecond)
+					gitstate.SetIdleTimeout(s.Store, 300*time.Millisecond)
 				case "silent once": // and then answers, on a busy machine too
-					gitstate.SetIdleTimeout(s, 5*time.Second)
+					gitstate.SetIdleTimeout(s.Store, 5*time.Second)
 				}
 				faulty.Store(true)
 				var err error
 				want := tc.read
 				if publishes {
 					want = tc.publish
-					_, err = s.Publisher.Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
+					_, err = s.Queue.Update(t.Context(), "state", storetest.Put("m", map[string]string{"b": "2"}))
 				} else {
 					var head string
 					if head, _, err = s.Remote.Head(t.Context(), "main"); err == nil && head != ids[0] {
@@ -100,7 +101,7 @@ func TestFaultyHTTPServer(t *testing.T) {
 					}
 				}
 				faulty.Store(false) // the next run
-				publish(t, open(t, o), "state", "m", map[string]string{"b": "2"})
+				storetest.Publish(t, storetest.Open(t, o), "state", "m", map[string]string{"b": "2"})
 				if got := gittest.Run(t, remote, "show", "state:b"); got != "2" {
 					t.Errorf("b = %q", got)
 				}
@@ -112,7 +113,7 @@ func TestFaultyHTTPServer(t *testing.T) {
 // A pack that arrives slowly but steadily is not cut, however long it takes.
 func TestSlowDownloadIsNotCut(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 1)
+	remote, ids := storetest.SourceRemote(t, 1)
 	url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
 		if r.Method != http.MethodPost {
 			next.ServeHTTP(w, r)
@@ -130,8 +131,8 @@ func TestSlowDownloadIsNotCut(t *testing.T) {
 			time.Sleep(100 * time.Millisecond)
 		}
 	})
-	s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Timeout: 3 * time.Second})
-	if got := fetch(t, s, "main").Revision(); got != ids[0] {
+	s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Timeout: 3 * time.Second})
+	if got := storetest.Fetch(t, s, "main").Revision(); got != ids[0] {
 		t.Errorf("main = %s, want %s", got, ids[0])
 	}
 }
@@ -141,13 +142,13 @@ func TestRepositoryWithSHA256(t *testing.T) {
 	t.Parallel()
 	remote, clone := filepath.Join(t.TempDir(), "r.git"), t.TempDir()
 	gittest.Run(t, clone, "init", "--quiet", "--bare", "--object-format=sha256", remote)
-	_, empty := open(t, gitstate.Options{RemoteURL: remote}).Publisher.Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
+	_, empty := storetest.Open(t, gitstate.Options{RemoteURL: remote}).Queue.Update(t.Context(), "state", storetest.Put("m", map[string]string{"b": "2"}))
 	gittest.Run(t, clone, "init", "--quiet", "--object-format=sha256")
 	gittest.Run(t, clone, "commit", "--quiet", "--allow-empty", "-m", "m")
 	gittest.Run(t, clone, "push", "--quiet", remote, "HEAD:main")
-	_, read := open(t, gitstate.Options{RemoteURL: remote}).Remote.Fetch(t.Context(), "main")
+	_, read := storetest.Open(t, gitstate.Options{RemoteURL: remote}).Remote.Fetch(t.Context(), "main")
 	url := serve(t, remote, nil)
-	_, served := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Remote.Fetch(t.Context(), "main")
+	_, served := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Remote.Fetch(t.Context(), "main")
 	for name, err := range map[string]error{"publish": empty, "read": read, "read from a server": served} {
 		if err == nil || !strings.Contains(err.Error(), "object format sha256, which is not supported") {
 			t.Errorf("%s: %v", name, err)

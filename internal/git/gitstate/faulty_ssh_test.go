@@ -23,6 +23,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -96,9 +97,9 @@ func TestFaultySSHServer(t *testing.T) {
 		"logs in and is silent once": {serve: logsIn, times: 1, limit: long},
 		"hangs up once":              {serve: hangsUp, times: 1, limit: time.Minute},
 	} {
-		start := func(t *testing.T) (remote string, ids []string, o gitstate.Options, s *gitstate.Store, fail func(bool), seen *atomic.Int32) {
+		start := func(t *testing.T) (remote string, ids []string, o gitstate.Options, s *storetest.Store, fail func(bool), seen *atomic.Int32) {
 			t.Helper()
-			remote, ids = sourceRemote(t, 1)
+			remote, ids = storetest.SourceRemote(t, 1)
 			var faulty atomic.Bool
 			seen = &atomic.Int32{}
 			address := listen(t, func(conn net.Conn) {
@@ -114,21 +115,21 @@ func TestFaultySSHServer(t *testing.T) {
 			if tc.kind != "" {
 				o.Retry.Attempts = 1
 			}
-			s = open(t, o)
-			publish(t, s, "state", "m", map[string]string{"a": "1"})
+			s = storetest.Open(t, o)
+			storetest.Publish(t, s, "state", "m", map[string]string{"a": "1"})
 			return remote, ids, o, s, faulty.Store, seen
 		}
 		for _, publishes := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/publishes=%v", name, publishes), func(t *testing.T) {
 				t.Parallel()
 				remote, ids, o, s, fail, seen := start(t)
-				gitstate.SetIdleTimeout(s, tc.limit)
+				gitstate.SetIdleTimeout(s.Store, tc.limit)
 				fail(true)
 				var err error
 				most := tc.asked
 				if publishes {
 					most++ // the push; then the branch is read
-					_, err = s.Publisher.Update(t.Context(), "state", put("m", map[string]string{"b": "2"}))
+					_, err = s.Queue.Update(t.Context(), "state", storetest.Put("m", map[string]string{"b": "2"}))
 				} else {
 					var head string
 					if head, _, err = s.Remote.Head(t.Context(), "main"); err == nil && head != ids[0] {
@@ -142,7 +143,7 @@ func TestFaultySSHServer(t *testing.T) {
 					t.Errorf("the server was asked %d times, want %d at most", got, most)
 				}
 				fail(false) // the next run
-				publish(t, open(t, o), "state", "m", map[string]string{"b": "2"})
+				storetest.Publish(t, storetest.Open(t, o), "state", "m", map[string]string{"b": "2"})
 				if got := gittest.Run(t, remote, "show", "state:b"); got != "2" {
 					t.Errorf("b = %q", got)
 				}
@@ -154,7 +155,7 @@ func TestFaultySSHServer(t *testing.T) {
 		t.Run(name+"/cancelled", func(t *testing.T) {
 			t.Parallel()
 			_, _, _, s, fail, seen := start(t)
-			gitstate.SetIdleTimeout(s, 24*time.Hour)
+			gitstate.SetIdleTimeout(s.Store, 24*time.Hour)
 			fail(true)
 			ctx, cancel := context.WithTimeout(t.Context(), hosttest.Timeout)
 			defer cancel()
@@ -167,7 +168,7 @@ func TestFaultySSHServer(t *testing.T) {
 			if _, _, err := s.Remote.Head(ctx, "main"); !errors.Is(err, context.Canceled) {
 				t.Errorf("read: %v", err)
 			}
-			if _, err := s.Publisher.Update(ctx, "state", put("m", map[string]string{"f": "1"})); !errors.Is(err, context.Canceled) {
+			if _, err := s.Queue.Update(ctx, "state", storetest.Put("m", map[string]string{"f": "1"})); !errors.Is(err, context.Canceled) {
 				t.Errorf("publication: %v", err)
 			}
 		})
@@ -227,7 +228,7 @@ func TestKeysOfSSH(t *testing.T) {
 			t.Parallel()
 			known := filepath.Join(t.TempDir(), "known_hosts")
 			gittest.Write(t, known, tc.known)
-			s := open(t, gitstate.Options{RemoteURL: "ssh://git@" + address + "/x.git", Credentials: transport.Credentials{SSHKeyFile: tc.key, KnownHostsFiles: []string{known}}})
+			s := storetest.Open(t, gitstate.Options{RemoteURL: "ssh://git@" + address + "/x.git", Credentials: transport.Credentials{SSHKeyFile: tc.key, KnownHostsFiles: []string{known}}})
 			if _, err := s.Remote.Fetch(t.Context(), "main"); err == nil || !strings.Contains(err.Error(), strings.ReplaceAll(tc.says, "FILE", known)) {
 				t.Errorf("the error does not say %q: %v", tc.says, err)
 			}
@@ -244,7 +245,7 @@ func TestSSHCommandIsNamed(t *testing.T) {
 	gittest.Run(t, clone, "init", "--quiet")
 	gittest.Run(t, clone, "remote", "add", "origin", "ssh://git@"+address+"/x.git")
 	gittest.Run(t, clone, "config", "core.sshCommand", "ssh -i /sesame")
-	_, err := open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{SSHKeyFile: sshKey(t), SSHVariables: []string{"GIT_SSH"}}}).Remote.Fetch(t.Context(), "main")
+	_, err := storetest.Open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{SSHKeyFile: sshKey(t), SSHVariables: []string{"GIT_SSH"}}}).Remote.Fetch(t.Context(), "main")
 	want := "ignored Git settings: GIT_SSH, core.sshCommand (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"
 	if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "sesame") {
 		t.Errorf("error = %v, want %q", err, want)
@@ -255,7 +256,7 @@ func TestSSHCommandIsNamed(t *testing.T) {
 func TestRepositoryOfAnotherUser(t *testing.T) {
 	t.Parallel()
 	hosttest.Root(t, "to make a repository of another user")
-	remote, _ := sourceRemote(t, 1)
+	remote, _ := storetest.SourceRemote(t, 1)
 	if err := filepath.WalkDir(remote, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -280,7 +281,7 @@ func TestRepositoryOfAnotherUser(t *testing.T) {
 		remote:                          "that repository belongs to another user; run as that user, or trust it: git config --global --add safe.directory " + remote,
 		"ssh://git@" + address + remote: "on the server, that repository is not owned by the login user",
 	} {
-		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).Remote.Fetch(t.Context(), "main")
+		_, err := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).Remote.Fetch(t.Context(), "main")
 		if err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s: error = %v, want %q", url, err, says)
 		}

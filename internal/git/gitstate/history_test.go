@@ -13,19 +13,20 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 func TestHistory(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	remote, ids := sourceRemote(t, 60)
+	remote, ids := storetest.SourceRemote(t, 60)
 	want := slices.Clone(ids)
 	slices.Reverse(want)
 	for _, allowed := range []string{"true", "false"} {
 		gittest.Run(t, remote, "config", "uploadpack.allowReachableSHA1InWant", allowed)
 		gittest.Run(t, remote, "config", "uploadpack.allowFilter", allowed)
-		s := open(t, gitstate.Options{RemoteURL: remote})
-		head := fetch(t, s, "main")
+		s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+		head := storetest.Fetch(t, s, "main")
 		// Commits known without their files are no hindrance.
 		if ok, err := s.History.IsAncestor(ctx, ids[30], head.Revision()); err != nil || !ok {
 			t.Fatalf("IsAncestor = %v, %v", ok, err)
@@ -46,7 +47,7 @@ func TestHistory(t *testing.T) {
 			t.Errorf("files = %v", files)
 		}
 	}
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	visits, stop := 0, errors.New("stop")
 	visit := func(more bool, err error) func(*gitstate.Snapshot) (bool, error) {
 		return func(*gitstate.Snapshot) (bool, error) { visits++; return more, err }
@@ -65,7 +66,7 @@ func TestHistory(t *testing.T) {
 // In a clone without files, history is fetched in growing steps and not commit by commit.
 func TestHistoryOfPartialClone(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 60)
+	remote, ids := storetest.SourceRemote(t, 60)
 	gittest.Run(t, remote, "config", "uploadpack.allowFilter", "true")
 	gittest.Run(t, remote, "config", "uploadpack.allowReachableSHA1InWant", "true")
 	clone := filepath.Join(t.TempDir(), "clone")
@@ -77,7 +78,7 @@ func TestHistoryOfPartialClone(t *testing.T) {
 		}
 		next.ServeHTTP(w, r)
 	})
-	s := open(t, gitstate.Options{Workspace: clone, RemoteURL: url, Credentials: tokenFor(url)})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone, RemoteURL: url, Credentials: tokenFor(url)})
 	visits := 0
 	err := s.History.Walk(t.Context(), ids[59], func(c *gitstate.Snapshot) (bool, error) {
 		visits++
@@ -92,14 +93,14 @@ func TestHistoryOfPartialClone(t *testing.T) {
 func TestResolveIn(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	remote, ids := sourceRemote(t, 5)
+	remote, ids := storetest.SourceRemote(t, 5)
 	side := gittest.Run(t, remote, "commit-tree", "-m", "side", ids[0]+"^{tree}")
 	gittest.Run(t, remote, "update-ref", "refs/heads/side", side)
 	clone := filepath.Join(t.TempDir(), "clone")
 	gittest.Run(t, ".", "clone", "--quiet", remote, clone)
 	gittest.Run(t, clone, "branch", "old", ids[1])
-	for place, s := range map[string]*gitstate.Store{
-		"clone": open(t, gitstate.Options{Workspace: clone}), "remote": open(t, gitstate.Options{RemoteURL: remote}),
+	for place, s := range map[string]*storetest.Store{
+		"clone": storetest.Open(t, gitstate.Options{Workspace: clone}), "remote": storetest.Open(t, gitstate.Options{RemoteURL: remote}),
 	} {
 		for revision, want := range map[string]string{ids[2]: ids[2], ids[2][:8]: ids[2], ids[4][:12]: ids[4], side: "", side[:8]: "", "nothing": ""} {
 			got, err := s.ResolveIn(ctx, ids[4], revision)
@@ -108,10 +109,10 @@ func TestResolveIn(t *testing.T) {
 			}
 		}
 	}
-	if got, err := open(t, gitstate.Options{Workspace: clone}).ResolveIn(ctx, ids[4], "old"); err != nil || got != ids[1] {
+	if got, err := storetest.Open(t, gitstate.Options{Workspace: clone}).ResolveIn(ctx, ids[4], "old"); err != nil || got != ids[1] {
 		t.Errorf("branch: %q, %v; want %q", got, err, ids[1])
 	}
-	if got, err := open(t, gitstate.Options{Workspace: clone}).ResolveIn(ctx, ids[0], "old"); err == nil {
+	if got, err := storetest.Open(t, gitstate.Options{Workspace: clone}).ResolveIn(ctx, ids[0], "old"); err == nil {
 		t.Errorf("branch ahead of the head: %q, want an error", got)
 	}
 }

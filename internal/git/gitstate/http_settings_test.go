@@ -13,13 +13,14 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // What Git does in the same clone: its settings for certificates and proxies count, or the error names them.
 func TestGitsSettingsOfHTTP(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 1)
+	remote, ids := storetest.SourceRemote(t, 1)
 	server := httptest.NewUnstartedServer(gitHandler(t, remote, nil))
 	server.Config.ErrorLog = log.New(io.Discard, "", 0) // handshakes are meant to fail
 	server.StartTLS()
@@ -73,7 +74,7 @@ func TestGitsSettingsOfHTTP(t *testing.T) {
 			}
 			credentials := tokenFor(tc.url)
 			credentials.Web = tc.web
-			head, _, err := open(t, gitstate.Options{Workspace: clone, Credentials: credentials}).Remote.Head(t.Context(), "main")
+			head, _, err := storetest.Open(t, gitstate.Options{Workspace: clone, Credentials: credentials}).Remote.Head(t.Context(), "main")
 			if len(tc.says) == 0 && (err != nil || head != ids[0]) {
 				t.Fatalf("Head = %q, %v; want %s", head, err, ids[0])
 			}

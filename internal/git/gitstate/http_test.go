@@ -21,6 +21,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -69,20 +70,20 @@ func tokenFor(url string) transport.Credentials {
 
 func TestHTTPWithToken(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 70)
+	remote, ids := storetest.SourceRemote(t, 70)
 	url := serve(t, remote, nil)
-	s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
-	if got := fetch(t, s, "main").Revision(); got != ids[69] {
+	s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+	if got := storetest.Fetch(t, s, "main").Revision(); got != ids[69] {
 		t.Errorf("main = %s, want %s", got, ids[69])
 	}
 	if ok, err := s.History.IsAncestor(t.Context(), ids[0], ids[69]); err != nil || !ok {
 		t.Errorf("IsAncestor = %v, %v; want true", ok, err)
 	}
-	publish(t, s, "b", "one", map[string]string{"f": "1"})
+	storetest.Publish(t, s, "b", "one", map[string]string{"f": "1"})
 	// Another store publishes on top; ours fetches only the difference.
-	publish(t, open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}), "b", "two", map[string]string{"g": "2"})
-	publish(t, s, "b", "three", map[string]string{"h": "3"})
-	if diff := cmp.Diff(map[string]string{"f": "1", "g": "2", "h": "3"}, contents(t, fetch(t, s, "b"))); diff != "" {
+	storetest.Publish(t, storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}), "b", "two", map[string]string{"g": "2"})
+	storetest.Publish(t, s, "b", "three", map[string]string{"h": "3"})
+	if diff := cmp.Diff(map[string]string{"f": "1", "g": "2", "h": "3"}, storetest.Contents(t, storetest.Fetch(t, s, "b"))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	gittest.Run(t, remote, "fsck", "--strict", "--full")
@@ -91,9 +92,9 @@ func TestHTTPWithToken(t *testing.T) {
 func TestHTTPEmptyRepository(t *testing.T) {
 	t.Parallel()
 	url := serve(t, gittest.Bare(t), nil)
-	s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
-	r := publish(t, s, "b", "first", map[string]string{"f": "1"})
-	if got := fetch(t, s, "b").Revision(); got != r.After.Revision() {
+	s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+	r := storetest.Publish(t, s, "b", "first", map[string]string{"f": "1"})
+	if got := storetest.Fetch(t, s, "b").Revision(); got != r.After.Revision() {
 		t.Errorf("b = %s, want %s", got, r.After.Revision())
 	}
 }
@@ -118,8 +119,8 @@ func TestLostAnswerIsFoundOut(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
 				remote := gittest.Bare(t)
-				other := open(t, gitstate.Options{RemoteURL: remote})
-				publish(t, other, "b", "before", map[string]string{"f": "0"})
+				other := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+				storetest.Publish(t, other, "b", "before", map[string]string{"f": "0"})
 				var pushes atomic.Int32
 				url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
 					if r.Method != http.MethodPost || !strings.HasSuffix(r.URL.Path, "git-receive-pack") || pushes.Add(1) > 1 {
@@ -128,7 +129,7 @@ func TestLostAnswerIsFoundOut(t *testing.T) {
 					}
 					next.ServeHTTP(httptest.NewRecorder(), r)
 					if builtOn {
-						publish(t, other, "b", "after", map[string]string{"g": "1"})
+						storetest.Publish(t, other, "b", "after", map[string]string{"g": "1"})
 					}
 					drop(w, r)
 				})
@@ -136,8 +137,8 @@ func TestLostAnswerIsFoundOut(t *testing.T) {
 				if name == "timeout" {
 					timeout = 6 * time.Second
 				}
-				s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Timeout: timeout})
-				r, err := s.Publisher.Update(t.Context(), "b", put("ours", map[string]string{"ours": "1"}))
+				s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Timeout: timeout})
+				r, err := s.Queue.Update(t.Context(), "b", storetest.Put("ours", map[string]string{"ours": "1"}))
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -182,8 +183,8 @@ func TestLostRequestIsRepeated(t *testing.T) {
 				}
 				next.ServeHTTP(w, r)
 			})
-			s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
-			r, err := s.Publisher.Update(t.Context(), "b", put("ours", map[string]string{"f": "1"}))
+			s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+			r, err := s.Queue.Update(t.Context(), "b", storetest.Put("ours", map[string]string{"f": "1"}))
 			if err != nil || r.Attempts != 2 {
 				t.Errorf("Update = %+v, %v; want success in 2 attempts", r, err)
 			}
@@ -231,7 +232,7 @@ func TestHTTPRefusals(t *testing.T) {
 				sent.Add(1)
 				c.filter(w, r, next)
 			})
-			s := open(t, gitstate.Options{
+			s := storetest.Open(t, gitstate.Options{
 				RemoteURL:   strings.Replace(url, "http://", "http://someone:"+canary+"pw@", 1),
 				Credentials: transport.Credentials{Token: c.token, TokenURLs: []string{url}},
 				Retry:       gitstate.Retry{Attempts: 2},
@@ -282,7 +283,7 @@ func TestFetchErrors(t *testing.T) {
 		if c.want == transport.Timeout {
 			idleTimeout = 300 * time.Millisecond
 		}
-		s := open(t, gitstate.Options{
+		s := storetest.Open(t, gitstate.Options{
 			RemoteURL: c.url, Timeout: idleTimeout, Credentials: transport.Credentials{Token: canary, TokenURLs: []string{url[:len(url)-len("remote.git")]}},
 		})
 		_, err := s.Remote.Fetch(t.Context(), "b")
@@ -303,7 +304,7 @@ func TestCancelledFetch(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { cancel(); <-r.Context().Done() }))
 	defer slow.Close()
-	s := open(t, gitstate.Options{RemoteURL: slow.URL + "/x.git"})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: slow.URL + "/x.git"})
 	if _, err := s.Remote.Fetch(ctx, "b"); !errors.Is(err, context.Canceled) {
 		t.Errorf("error = %v, want context.Canceled", err)
 	}
@@ -312,7 +313,7 @@ func TestCancelledFetch(t *testing.T) {
 // What actions/checkout leaves in the clone, and credential helpers, serve people who run the command line.
 func TestHTTPGitFallback(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 1)
+	remote, ids := storetest.SourceRemote(t, 1)
 	url := serve(t, remote, nil)
 	for name, config := range map[string][]string{
 		"extra header": {"http." + url[:len(url)-len("remote.git")] + ".extraheader", "AUTHORIZATION: basic eC1hY2Nlc3MtdG9rZW46Z2hzX2NhbmFyeTAxMjM0NTY3ODk="},
@@ -322,12 +323,12 @@ func TestHTTPGitFallback(t *testing.T) {
 		gittest.Run(t, ".", "init", "--quiet", clone)
 		gittest.Run(t, clone, "remote", "add", "origin", url)
 		gittest.Run(t, clone, append([]string{"config"}, config...)...)
-		s := open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{GitFallback: true}})
-		if got := fetch(t, s, "main").Revision(); got != ids[0] {
+		s := storetest.Open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{GitFallback: true}})
+		if got := storetest.Fetch(t, s, "main").Revision(); got != ids[0] {
 			t.Errorf("%s: main = %s, want %s", name, got, ids[0])
 		}
-		publish(t, s, "b", "m", map[string]string{"f": name})
-		_, err := open(t, gitstate.Options{Workspace: clone}).Remote.Fetch(t.Context(), "main")
+		storetest.Publish(t, s, "b", "m", map[string]string{"f": name})
+		_, err := storetest.Open(t, gitstate.Options{Workspace: clone}).Remote.Fetch(t.Context(), "main")
 		var fault *transport.FetchError
 		if !errors.As(err, &fault) || fault.Kind != transport.Auth {
 			t.Errorf("%s, not allowed: error = %v, want Auth", name, err)
@@ -340,7 +341,7 @@ func TestHTTPGitFallback(t *testing.T) {
 // sends, in its order, to this server, and none of them is in an error.
 func TestExtraHeaders(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 1)
+	remote, ids := storetest.SourceRemote(t, 1)
 	url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
 		if got := strings.Join(r.Header.Values("X-Gateway"), ","); got != "general,exact" || r.Header.Get("X-Gateway-Secret") != "sesame-open" || r.Header.Get("X-Other") != "" || r.Header.Get("X-Late")+r.Header.Get("X-Dropped") != "" {
 			http.Error(w, "sign in at the gateway, not with "+r.Header.Get("X-Gateway-Secret"), http.StatusForbidden)
@@ -379,14 +380,14 @@ func TestExtraHeaders(t *testing.T) {
 	}
 	for name, credentials := range map[string]transport.Credentials{"alone": {}, "beside a token": tokenFor(url)} {
 		credentials.GitFallback = true
-		s := open(t, gitstate.Options{Workspace: clone, Credentials: credentials})
-		if got := fetch(t, s, "main").Revision(); got != ids[0] {
+		s := storetest.Open(t, gitstate.Options{Workspace: clone, Credentials: credentials})
+		if got := storetest.Fetch(t, s, "main").Revision(); got != ids[0] {
 			t.Errorf("%s: main = %s, want %s", name, got, ids[0])
 		}
-		publish(t, s, "b", "m", map[string]string{"f": name})
+		storetest.Publish(t, s, "b", "m", map[string]string{"f": name})
 	}
 	gittest.Run(t, clone, "config", "--add", "http."+server+".extraHeader", "X-Late: 1")
-	_, err = open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{GitFallback: true}}).Remote.Fetch(t.Context(), "main")
+	_, err = storetest.Open(t, gitstate.Options{Workspace: clone, Credentials: transport.Credentials{GitFallback: true}}).Remote.Fetch(t.Context(), "main")
 	if err == nil || !strings.Contains(err.Error(), "sign in at the gateway, not with ***") {
 		t.Errorf("error = %v", err)
 	}

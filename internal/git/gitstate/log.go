@@ -83,7 +83,7 @@ func (r *logReader) entry(ctx context.Context, id plumbing.Hash) (LogEntry, erro
 }
 
 func (r *logReader) read(ctx context.Context, id plumbing.Hash) (*Snapshot, error) {
-	if r.parent.revisionOrNone() == id.String() {
+	if r.parent.RevisionOrNone() == id.String() {
 		return r.parent, nil
 	}
 	if err := r.ensure(ctx, id); err != nil {

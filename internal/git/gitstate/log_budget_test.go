@@ -9,10 +9,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // countLogs returns the number of revisions for which BestEffortLog has an entry.
-func countLogs(t *testing.T, s *gitstate.Store, revisions []string) (found int) {
+func countLogs(t *testing.T, s *storetest.Store, revisions []string) (found int) {
 	t.Helper()
 	for _, revision := range revisions {
 		for entry := range s.History.BestEffortLog(t.Context(), revision) {
@@ -28,7 +29,7 @@ func countLogs(t *testing.T, s *gitstate.Store, revisions []string) (found int) 
 
 func TestBestEffortLogLimitsItsFetches(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 65)
+	remote, ids := storetest.SourceRemote(t, 65)
 	var sources []string // oldest first, so that no fetch includes the next one
 	for i := 5; i < len(ids); i += 5 {
 		sources = append(sources, ids[i])
@@ -46,7 +47,7 @@ func TestBestEffortLogLimitsItsFetches(t *testing.T) {
 		"only tips":          {false, sources, append([]string{lost, lost}, sources...), 12, 1},
 	} {
 		s, downloads := openCounting(t, remote, c.anyCommit)
-		gitstate.SetBestEffortTime(s, time.Hour)
+		gitstate.SetBestEffortTime(s.Store, time.Hour)
 		s.Remote.ExpectSources(c.expected)
 
 		found := countLogs(t, s, c.read)
@@ -59,7 +60,7 @@ func TestBestEffortLogLimitsItsFetches(t *testing.T) {
 
 func TestBestEffortLogWithoutARemote(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 4)
+	remote, ids := storetest.SourceRemote(t, 4)
 	var requests atomic.Int32
 	url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, _ http.Handler) {
 		requests.Add(1)
@@ -72,12 +73,12 @@ func TestBestEffortLogWithoutARemote(t *testing.T) {
 		offline         bool
 		found, requests int
 	}{
-		"a failure ends the fetches": {clone: shallowClone(t, remote), requests: 1},
-		"offline":                    {clone: shallowClone(t, remote), offline: true},
+		"a failure ends the fetches": {clone: storetest.ShallowClone(t, remote), requests: 1},
+		"offline":                    {clone: storetest.ShallowClone(t, remote), offline: true},
 		"a full clone":               {clone: full, found: 2},
 	} {
-		s := open(t, gitstate.Options{Workspace: c.clone, RemoteURL: url, Credentials: tokenFor(url), Offline: c.offline})
-		gitstate.SetBestEffortTime(s, time.Hour)
+		s := storetest.Open(t, gitstate.Options{Workspace: c.clone, RemoteURL: url, Credentials: tokenFor(url), Offline: c.offline})
+		gitstate.SetBestEffortTime(s.Store, time.Hour)
 		requests.Store(0)
 
 		found := countLogs(t, s, []string{ids[1], ids[3], strings.Repeat("ab", 20)})
@@ -91,14 +92,14 @@ func TestBestEffortLogWithoutARemote(t *testing.T) {
 // Without the deadline, each request would wait for the idle timeout and then be repeated.
 func TestBestEffortLogGivesUpOnASilentServer(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 4)
+	remote, ids := storetest.SourceRemote(t, 4)
 	var requests atomic.Int32
 	url := serve(t, remote, func(_ http.ResponseWriter, r *http.Request, _ http.Handler) {
 		requests.Add(1)
 		<-r.Context().Done()
 	})
-	s := open(t, gitstate.Options{Workspace: shallowClone(t, remote), RemoteURL: url, Credentials: tokenFor(url)})
-	gitstate.SetBestEffortTime(s, 100*time.Millisecond)
+	s := storetest.Open(t, gitstate.Options{Workspace: storetest.ShallowClone(t, remote), RemoteURL: url, Credentials: tokenFor(url)})
+	gitstate.SetBestEffortTime(s.Store, 100*time.Millisecond)
 
 	found := countLogs(t, s, ids[1:])
 

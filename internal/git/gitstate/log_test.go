@@ -12,10 +12,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // openCounting opens a shallow clone of a remote that serves any commit, or only tips. It counts the downloads.
-func openCounting(t *testing.T, remote string, anyCommit bool) (*gitstate.Store, *atomic.Int32) {
+func openCounting(t *testing.T, remote string, anyCommit bool) (*storetest.Store, *atomic.Int32) {
 	t.Helper()
 	gittest.Run(t, remote, "config", "uploadpack.allowAnySHA1InWant", fmt.Sprint(anyCommit))
 	gittest.Run(t, remote, "config", "uploadpack.allowFilter", fmt.Sprint(anyCommit))
@@ -26,12 +27,12 @@ func openCounting(t *testing.T, remote string, anyCommit bool) (*gitstate.Store,
 		}
 		next.ServeHTTP(w, r)
 	})
-	return open(t, gitstate.Options{Workspace: shallowClone(t, remote), RemoteURL: url, Credentials: tokenFor(url)}), downloads
+	return storetest.Open(t, gitstate.Options{Workspace: storetest.ShallowClone(t, remote), RemoteURL: url, Credentials: tokenFor(url)}), downloads
 }
 
 func TestLogFollowsFirstParentsAndFetchesOnce(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 100)
+	remote, ids := storetest.SourceRemote(t, 100)
 	side := gittest.Run(t, remote, "commit-tree", "-m", "side", "-p", ids[90], ids[3]+"^{tree}")
 	merge := gittest.Run(t, remote, "commit-tree", "-m", "merge", "-p", ids[99], "-p", side, ids[99]+"^{tree}")
 	gittest.Run(t, remote, "update-ref", "refs/heads/main", merge)
@@ -60,7 +61,7 @@ func TestLogFollowsFirstParentsAndFetchesOnce(t *testing.T) {
 
 func TestChangesEndsAtAKnownHistoryOrContent(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 6)
+	remote, ids := storetest.SourceRemote(t, 6)
 	picked := gittest.Run(t, remote, "commit-tree", "-m", "picked", "-p", ids[1], ids[4]+"^{tree}")
 	diverged := gittest.Run(t, remote, "commit-tree", "-m", "diverged", "-p", ids[2], ids[0]+"^{tree}")
 	s, _ := openCounting(t, remote, true)
@@ -88,7 +89,7 @@ func TestChangesEndsAtAKnownHistoryOrContent(t *testing.T) {
 
 func TestExpectedCommitsAreFetchedTogether(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 12)
+	remote, ids := storetest.SourceRemote(t, 12)
 	lost := strings.Repeat("ab", 20)
 	for name, c := range map[string]struct {
 		anyCommit, all bool
@@ -107,7 +108,7 @@ func TestExpectedCommitsAreFetchedTogether(t *testing.T) {
 		}
 		for i, id := range ids {
 			commit, err := s.SourceSnapshot(t.Context(), id)
-			if err != nil || contents(t, commit)["n"] != fmt.Sprintln(i) {
+			if err != nil || storetest.Contents(t, commit)["n"] != fmt.Sprintln(i) {
 				t.Fatalf("%s: commit %d has other content, or %v", name, i, err)
 			}
 		}

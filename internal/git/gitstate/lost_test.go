@@ -9,19 +9,20 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 func TestALostCommitIsNotAnOutage(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	remote, ids := sourceRemote(t, 2)
+	remote, ids := storetest.SourceRemote(t, 2)
 	lost := strings.Repeat("ab", 20)
-	reads := map[string]func(*gitstate.Store) error{
-		"SourceSnapshot": func(s *gitstate.Store) error { _, err := s.SourceSnapshot(ctx, lost); return err },
-		"IsAncestor":     func(s *gitstate.Store) error { _, err := s.History.IsAncestor(ctx, ids[0], lost); return err },
-		"Header":         func(s *gitstate.Store) error { _, err := s.History.Header(ctx, lost); return err },
-		"Walk":           func(s *gitstate.Store) error { return s.History.Walk(ctx, lost, nil) },
+	reads := map[string]func(*storetest.Store) error{
+		"SourceSnapshot": func(s *storetest.Store) error { _, err := s.SourceSnapshot(ctx, lost); return err },
+		"IsAncestor":     func(s *storetest.Store) error { _, err := s.History.IsAncestor(ctx, ids[0], lost); return err },
+		"Header":         func(s *storetest.Store) error { _, err := s.History.Header(ctx, lost); return err },
+		"Walk":           func(s *storetest.Store) error { return s.History.Walk(ctx, lost, nil) },
 	}
 	for _, c := range []struct {
 		name, byID, url string
@@ -34,7 +35,7 @@ func TestALostCommitIsNotAnOutage(t *testing.T) {
 	} {
 		gittest.Run(t, remote, "config", "uploadpack.allowAnySHA1InWant", c.byID)
 		for name, read := range reads {
-			err := read(open(t, gitstate.Options{RemoteURL: c.url, Credentials: tokenFor(c.url)}))
+			err := read(storetest.Open(t, gitstate.Options{RemoteURL: c.url, Credentials: tokenFor(c.url)}))
 			if errors.Is(err, gitstate.ErrNoCommit) == c.outage || errors.As(err, new(*transport.FetchError)) != c.outage {
 				t.Errorf("%s, %s: want an outage: %v, got %v", c.name, name, c.outage, err)
 			}
@@ -44,7 +45,7 @@ func TestALostCommitIsNotAnOutage(t *testing.T) {
 
 func TestFetchReadsABranchThatIsReplacedMeanwhile(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 1)
+	remote, ids := storetest.SourceRemote(t, 1)
 	gittest.Run(t, remote, "config", "uploadpack.allowAnySHA1InWant", "false")
 	gittest.Run(t, remote, "branch", "lock", gittest.Run(t, remote, "commit-tree", "-m", "old", "main^{tree}"))
 	url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
@@ -55,19 +56,19 @@ func TestFetchReadsABranchThatIsReplacedMeanwhile(t *testing.T) {
 		}
 		next.ServeHTTP(w, r)
 	})
-	s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
-	if got := fetch(t, s, "lock").Revision(); got != ids[0] {
+	s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+	if got := storetest.Fetch(t, s, "lock").Revision(); got != ids[0] {
 		t.Errorf("want %s, got %s", ids[0], got)
 	}
 }
 
 func TestIsOnRemoteSkipsAHeadThatIsGone(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 3)
+	remote, ids := storetest.SourceRemote(t, 3)
 	gittest.Run(t, remote, "config", "uploadpack.allowAnySHA1InWant", "true")
 	gittest.Run(t, remote, "branch", "lock", gittest.Run(t, remote, "commit-tree", "-m", "old", "main^{tree}"))
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	fetch(t, s, "main")
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	storetest.Fetch(t, s, "main")
 	gittest.Run(t, remote, "branch", "--force", "lock", "main")
 	gittest.Run(t, remote, "prune")
 	if on, err := s.History.IsOnRemote(t.Context(), ids[0], func(string) bool { return false }); !on || err != nil {
@@ -77,7 +78,7 @@ func TestIsOnRemoteSkipsAHeadThatIsGone(t *testing.T) {
 
 func TestALostCommitIsRequestedOnce(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 1)
+	remote, ids := storetest.SourceRemote(t, 1)
 	gittest.Run(t, remote, "config", "uploadpack.allowAnySHA1InWant", "true")
 	var downloads atomic.Int32
 	url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
@@ -86,7 +87,7 @@ func TestALostCommitIsRequestedOnce(t *testing.T) {
 		}
 		next.ServeHTTP(w, r)
 	})
-	s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
 	lost := strings.Repeat("ab", 20)
 	_, first := s.History.IsAncestor(t.Context(), ids[0], lost)
 	_, second := s.SourceSnapshot(t.Context(), lost)

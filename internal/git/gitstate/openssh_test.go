@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -65,8 +66,8 @@ func TestEitherSSHClientPublishes(t *testing.T) {
 			remote := filepath.Join(t.TempDir(), "it's $empty.git")
 			gittest.Run(t, "", "init", "--quiet", "--bare", remote)
 			o := gitstate.Options{RemoteURL: tc.server + remote, Credentials: a.credentials(tc.key, tc.command)}
-			publish(t, open(t, o), "state", "m", map[string]string{"a": "1"})
-			publish(t, open(t, o), "state", "m", map[string]string{"b": "2"})
+			storetest.Publish(t, storetest.Open(t, o), "state", "m", map[string]string{"a": "1"})
+			storetest.Publish(t, storetest.Open(t, o), "state", "m", map[string]string{"b": "2"})
 			if got := gittest.Run(t, remote, "show", "state:a", "state:b"); got != "12" {
 				t.Errorf("want both files, got %q", got)
 			}
@@ -77,7 +78,7 @@ func TestEitherSSHClientPublishes(t *testing.T) {
 func TestFailuresOfTheUsersSSH(t *testing.T) {
 	t.Parallel()
 	a := newSSHAccount(t)
-	remote, ids := sourceRemote(t, 2)
+	remote, ids := storetest.SourceRemote(t, 2)
 	gittest.Run(t, remote, "config", "uploadpack.allowAnySHA1InWant", "true")
 	hooks := t.TempDir()
 	gittest.Run(t, remote, "config", "core.hooksPath", hooks)
@@ -93,14 +94,14 @@ func TestFailuresOfTheUsersSSH(t *testing.T) {
 		"no repository": {url + "x", "", transport.NotFound, "does not appear to be a git repository"},
 		"hook":          {url, "", transport.HookDeclined, "not on Fridays"},
 	} { // the built-in client has a valid key, but is not tried
-		s := open(t, gitstate.Options{RemoteURL: tc.url, Credentials: a.credentials(a.key, a.command+tc.options)})
-		_, err := s.Publisher.Update(t.Context(), "state", put("m", map[string]string{"a": "1"}))
+		s := storetest.Open(t, gitstate.Options{RemoteURL: tc.url, Credentials: a.credentials(a.key, a.command+tc.options)})
+		_, err := s.Queue.Update(t.Context(), "state", storetest.Put("m", map[string]string{"a": "1"}))
 		if kindOf(err) != tc.kind || !strings.Contains(err.Error(), tc.says) {
 			t.Errorf("%s: want %s and %q, got %s: %v", name, tc.kind, tc.says, kindOf(err), err)
 		}
 	}
 
-	s := open(t, gitstate.Options{Workspace: shallowClone(t, remote), RemoteURL: url, Credentials: a.credentials(os.DevNull, a.command)})
+	s := storetest.Open(t, gitstate.Options{Workspace: storetest.ShallowClone(t, remote), RemoteURL: url, Credentials: a.credentials(os.DevNull, a.command)})
 	if _, err := s.SourceSnapshot(t.Context(), strings.Repeat("ab", 20)); !errors.Is(err, gitstate.ErrNoCommit) {
 		t.Errorf("unknown commit: got %v", err)
 	}
@@ -109,8 +110,8 @@ func TestFailuresOfTheUsersSSH(t *testing.T) {
 	}
 
 	// The built-in client would succeed, but must not bypass a proxy.
-	s = open(t, gitstate.Options{RemoteURL: url, Credentials: a.credentials(a.key, a.command+" -o 'ProxyCommand=sleep 3600'")})
-	gitstate.SetIdleTimeout(s, 300*time.Millisecond)
+	s = storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: a.credentials(a.key, a.command+" -o 'ProxyCommand=sleep 3600'")})
+	gitstate.SetIdleTimeout(s.Store, 300*time.Millisecond)
 	if _, err := s.Remote.Fetch(t.Context(), "main"); kindOf(err) != transport.Timeout {
 		t.Errorf("silent proxy: want a timeout, got %v", err)
 	}
@@ -118,14 +119,14 @@ func TestFailuresOfTheUsersSSH(t *testing.T) {
 	// This proxy hangs up once.
 	once := fmt.Sprintf(`f() { case "$*" in *upload-pack*) mkdir %s/failed 2>/dev/null && set -- -o ProxyCommand=true "$@";; esac; %s "$@"; }; f`,
 		t.TempDir(), a.command)
-	fetch(t, open(t, gitstate.Options{RemoteURL: "git@work:" + remote, Credentials: a.credentials(os.DevNull, once)}), "main")
+	storetest.Fetch(t, storetest.Open(t, gitstate.Options{RemoteURL: "git@work:" + remote, Credentials: a.credentials(os.DevNull, once)}), "main")
 }
 
 func TestSSHCommandOfAnotherUserDoesNotRun(t *testing.T) {
 	t.Parallel()
 	hosttest.Root(t, "to make a clone of another user")
 	a := newSSHAccount(t)
-	remote, _ := sourceRemote(t, 1)
+	remote, _ := storetest.SourceRemote(t, 1)
 	global := filepath.Join(t.TempDir(), "gitconfig")
 	gittest.Run(t, "", "config", "--file", global, "core.sshCommand", a.command)
 	for owner, want := range map[int]bool{0: true, 54321: false} {
@@ -135,7 +136,7 @@ func TestSSHCommandOfAnotherUserDoesNotRun(t *testing.T) {
 		if err := os.Chown(clone, owner, owner); err != nil {
 			t.Fatal(err)
 		}
-		fetch(t, open(t, gitstate.Options{
+		storetest.Fetch(t, storetest.Open(t, gitstate.Options{
 			Workspace: clone, Environ: append(os.Environ(), "GIT_CONFIG_GLOBAL="+global), Credentials: a.credentials(os.DevNull, ""),
 		}), "main")
 		if _, err := os.Stat(mark); (err == nil) != want {

@@ -8,12 +8,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // A partial clone supplies the commits whose files it has. The others come from the remote with all their files.
 func TestPartialCloneSuppliesCompleteCommits(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 3)
+	remote, ids := storetest.SourceRemote(t, 3)
 	gittest.Run(t, remote, "config", "uploadpack.allowFilter", "true")
 	gittest.Run(t, remote, "config", "uploadpack.allowAnySHA1InWant", "true")
 	for name, tc := range map[string]struct {
@@ -28,7 +29,7 @@ func TestPartialCloneSuppliesCompleteCommits(t *testing.T) {
 			t.Parallel()
 			clone := filepath.Join(t.TempDir(), "clone")
 			gittest.Run(t, ".", append([]string{"clone", "--quiet", "file://" + remote, clone}, tc.flags...)...)
-			s := open(t, gitstate.Options{Workspace: clone})
+			s := storetest.Open(t, gitstate.Options{Workspace: clone})
 			for revision, want := range map[string]bool{"HEAD": tc.hasHead, "HEAD~": false} {
 				if _, got := s.Known(t.Context(), revision); got != want {
 					t.Errorf("%s is known: want %t, got %t", revision, want, got)
@@ -38,7 +39,7 @@ func TestPartialCloneSuppliesCompleteCommits(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "0\n"}, contents(t, first)); diff != "" {
+			if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "0\n"}, storetest.Contents(t, first)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})

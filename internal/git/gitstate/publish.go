@@ -5,35 +5,27 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
 )
 
-// A Publisher moves the remote's branches by compare-and-swap.
-//
-// Publish and Push send commits that the caller has made. Update and its variants make the commits themselves, so that they can start
-// over when another run has moved the branch first (a lost race). Such a call passes through these types:
-//
-//   - An update is the call. It waits in the queue of its branch.
-//   - A batch is the updates that leave the queue together and share one push.
-//   - A round is the chain of commits that one attempt of a batch builds on the branch's head.
+// A Publisher moves the remote's branches by compare-and-swap, to commits that the caller has made. It reports a lost race, which means
+// that another run has moved a branch first. Package push builds on it, and makes the commits again after such a race.
 type Publisher struct {
 	objects    *objects
 	remote     *Remote
 	history    *History
-	committer  *Committer
 	retry      Retry
 	pushURLErr error // see CheckPushURL
-	// withoutExtras is set once a push with an Extra was refused or lost a race. Later pushes leave extras out.
-	withoutExtras atomic.Bool
 
 	mu         sync.Mutex
-	queues     map[string]*queue             // by branch
 	additional map[string]AdditionalRefsFunc // by branch
 	accepted   map[string]int                // by branch, the index in AdditionalRefs.Alternatives of its last publication
 }
+
+// Atomic reports whether the server is known to update several branches atomically. It is false before the first push or probe.
+func (p *Publisher) Atomic() bool { return p.remote.conn.Atomic() }
 
 // Publish moves a branch from expected ("" if it must not exist) to its descendant head, and returns the published
 // revision. After a failed push it checks the remote: the push counts as published if the branch is at head, contains
@@ -41,15 +33,16 @@ type Publisher struct {
 // It retries after an outage, but not after a lost race.
 func (p *Publisher) Publish(ctx context.Context, ref, head, expected string) (revision string, err error) {
 	err = p.retry.throughOutages(ctx, p.retry.newWindow(), func() (err error) {
-		revision, err = p.publishExpecting(ctx, ref, head, expected, nil, nil)
+		revision, err = p.TryPublish(ctx, RefUpdate{Ref: ref, New: head, Expected: expected}, nil, nil)
 		return err
 	})
 	return revision, err
 }
 
-// publishExpecting is one attempt of Publish, with conditions on other branches. The updates in locked are part of the same atomic push, so the
+// TryPublish is one attempt of Publish, with conditions on other branches. The updates in locked are part of the same atomic push, so the
 // server compares those branches while it holds their locks. The branches in others are only compared at the start of the push.
-func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected string, locked, others []RefUpdate) (revision string, err error) {
+func (p *Publisher) TryPublish(ctx context.Context, move RefUpdate, locked, others []RefUpdate) (revision string, err error) {
+	ref, head, expected := move.Ref, move.New, move.Expected
 	if expected != "" {
 		base := plumbing.NewHash(expected)
 		fastForward, _, err := p.history.search(ctx, base, base, plumbing.NewHash(head))
@@ -60,7 +53,7 @@ func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected st
 			return "", fmt.Errorf("publish %s: commit %s is not built on %s and would drop it from the history", ref, head, expected)
 		}
 	}
-	return p.publishWithAdditionalRefs(ctx, append([]RefUpdate{{Ref: ref, New: head, Expected: expected}}, locked...), others)
+	return p.publishWithAdditionalRefs(ctx, append([]RefUpdate{move}, locked...), others)
 }
 
 // Push updates several branches atomically. It also succeeds if all are already at their new commits. Commits that the

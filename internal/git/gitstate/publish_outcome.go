@@ -59,7 +59,7 @@ func (p *Publisher) landed(ctx context.Context, updates []RefUpdate, unconfirmed
 	}
 	allLanded := true
 	for i, u := range updates {
-		current := heads[u.Ref].revisionOrNone()
+		current := heads[u.Ref].RevisionOrNone()
 		if current == u.New {
 			continue
 		}

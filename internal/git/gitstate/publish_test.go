@@ -13,13 +13,15 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // next commits files on top of a snapshot without publishing.
-func next(t testing.TB, s *gitstate.Store, base *gitstate.Snapshot, files map[string]string) *gitstate.Snapshot {
+func next(t testing.TB, s *storetest.Store, base *gitstate.Snapshot, files map[string]string) *gitstate.Snapshot {
 	t.Helper()
-	tree, err := s.Committer.BuildTree(base, edits(files))
+	tree, err := s.Committer.BuildTree(base, storetest.Edits(files))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,20 +36,11 @@ func next(t testing.TB, s *gitstate.Store, base *gitstate.Snapshot, files map[st
 	return c
 }
 
-func hook(t testing.TB, remote, name, script string) {
-	t.Helper()
-	path := filepath.Join(remote, "hooks", name)
-	gittest.Write(t, path, "#!/bin/sh\n"+script)
-	if err := os.Chmod(path, 0o755); err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestPublishCreatesAndExtends(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	remote, ids := sourceRemote(t, 1)
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	remote, ids := storetest.SourceRemote(t, 1)
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	first := next(t, s, gitstate.EmptySnapshot(), map[string]string{"f": "1"})
 	got, err := s.Publisher.Publish(ctx, "gitopsctr/desired/dev", first.Revision(), "")
 	if err != nil || got != first.Revision() {
@@ -75,13 +68,13 @@ func TestPublishSendsOnlyMissingObjects(t *testing.T) {
 	for i := range 200 {
 		files[fmt.Sprintf("units/%d/u%d.yaml", i%10, i)] = fmt.Sprintln("unit", i)
 	}
-	publish(t, open(t, gitstate.Options{RemoteURL: remote}), "b", "many", files)
+	storetest.Publish(t, storetest.Open(t, gitstate.Options{RemoteURL: remote}), "b", "many", files)
 
 	// A store that knows the head at depth 1 only.
 	gittest.Run(t, remote, "config", "receive.unpackLimit", "1")
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	before := gittest.Run(t, remote, "count-objects", "-v")
-	publish(t, s, "b", "one", map[string]string{"units/3/u3.yaml": "changed"})
+	storetest.Publish(t, s, "b", "one", map[string]string{"units/3/u3.yaml": "changed"})
 	after := gittest.Run(t, remote, "count-objects", "-v")
 	// A commit, three trees and a blob.
 	if want, got := inPack(t, before)+5, inPack(t, after); want != got {
@@ -105,9 +98,9 @@ func TestPublishRefusesMovedRef(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	first := publish(t, s, "b", "m", map[string]string{"f": "1"}).After
-	publish(t, open(t, gitstate.Options{RemoteURL: remote}), "b", "other", map[string]string{"g": "1"})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	first := storetest.Publish(t, s, "b", "m", map[string]string{"f": "1"}).After
+	storetest.Publish(t, storetest.Open(t, gitstate.Options{RemoteURL: remote}), "b", "other", map[string]string{"g": "1"})
 	head := gittest.Run(t, remote, "rev-parse", "b")
 
 	for name, expected := range map[string]string{"elsewhere": first.Revision(), "exists already": ""} {
@@ -137,11 +130,11 @@ func TestPublishIsComparedByServer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			remote := gittest.Bare(t)
-			s := open(t, gitstate.Options{RemoteURL: remote})
-			first := publish(t, s, "b", "m", map[string]string{"f": "1"}).After
-			other := publish(t, s, "c", "m", map[string]string{"g": "1"}).After
+			s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+			first := storetest.Publish(t, s, "b", "m", map[string]string{"f": "1"}).After
+			other := storetest.Publish(t, s, "c", "m", map[string]string{"g": "1"}).After
 			gittest.Run(t, remote, "config", "receive.unpackLimit", "1")
-			hook(t, remote, "pre-receive", "unset GIT_QUARANTINE_PATH\n"+strings.ReplaceAll(script, "$OTHER", other.Revision()))
+			storetest.Hook(t, remote, "pre-receive", "unset GIT_QUARANTINE_PATH\n"+strings.ReplaceAll(script, "$OTHER", other.Revision()))
 			ref, expected := "b", first
 			if name == "created" {
 				ref, expected = "new", gitstate.EmptySnapshot()
@@ -159,10 +152,10 @@ func TestPublishCountsEqualCommitAsOurs(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	remote := gittest.Bare(t)
-	a := open(t, gitstate.Options{RemoteURL: remote, Now: at(1000)})
-	b := open(t, gitstate.Options{RemoteURL: remote, Now: at(2000)})
-	base := publish(t, a, "b", "m", map[string]string{"f": "1"}).After
-	fetch(t, b, "b")
+	a := storetest.Open(t, gitstate.Options{RemoteURL: remote, Now: at(1000)})
+	b := storetest.Open(t, gitstate.Options{RemoteURL: remote, Now: at(2000)})
+	base := storetest.Publish(t, a, "b", "m", map[string]string{"f": "1"}).After
+	storetest.Fetch(t, b, "b")
 	files := map[string]string{"g": "same"}
 	theirs := next(t, a, base, files)
 	if _, err := a.Publisher.Publish(ctx, "b", theirs.Revision(), base.Revision()); err != nil {
@@ -192,9 +185,9 @@ func TestPublishRefusals(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			remote := gittest.Bare(t)
-			hook(t, remote, "pre-receive", "echo run >> calls\n"+c.script)
-			s := open(t, gitstate.Options{RemoteURL: remote})
-			_, err := s.Publisher.Update(t.Context(), "b", put("m", map[string]string{"f": "1"}))
+			storetest.Hook(t, remote, "pre-receive", "echo run >> calls\n"+c.script)
+			s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+			_, err := s.Queue.Update(t.Context(), "b", storetest.Put("m", map[string]string{"f": "1"}))
 			var refusal *transport.PushError
 			if !errors.As(err, &refusal) || refusal.Kind != c.want {
 				t.Fatalf("error = %v, want %s", err, c.want)
@@ -212,9 +205,9 @@ func TestPublishRefusals(t *testing.T) {
 
 func TestPublishToRefBelowAnother(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
-	publish(t, s, "state", "m", map[string]string{"f": "1"})
-	_, err := s.Publisher.Update(t.Context(), "state/dev", put("m", map[string]string{"f": "1"}))
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	storetest.Publish(t, s, "state", "m", map[string]string{"f": "1"})
+	_, err := s.Queue.Update(t.Context(), "state/dev", storetest.Put("m", map[string]string{"f": "1"}))
 	var refusal *transport.PushError
 	if !errors.As(err, &refusal) || refusal.Kind != transport.Other || !strings.Contains(refusal.Fix, "rename") {
 		t.Errorf("error = %v, want Other with the remedy to rename", err)
@@ -225,9 +218,9 @@ func TestPushIsAtomic(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	a := publish(t, s, "a", "m", map[string]string{"f": "1"}).After
-	b := publish(t, s, "b", "m", map[string]string{"f": "2"}).After
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	a := storetest.Publish(t, s, "a", "m", map[string]string{"f": "1"}).After
+	b := storetest.Publish(t, s, "b", "m", map[string]string{"f": "2"}).After
 	a2 := next(t, s, a, map[string]string{"f": "3"})
 
 	err := s.Publisher.Push(ctx, []gitstate.RefUpdate{
@@ -260,25 +253,25 @@ func TestConcurrentPublishers(t *testing.T) {
 	t.Parallel()
 	const stores, receipts = 8, 4
 	remote := gittest.Bare(t)
-	hook(t, remote, "post-receive", "cat >> pushes")
+	storetest.Hook(t, remote, "post-receive", "cat >> pushes")
 	var wg sync.WaitGroup
 	want := map[string]string{}
 	for i := range stores {
-		s := open(t, gitstate.Options{RemoteURL: remote, Retry: gitstate.Retry{Races: 200}})
+		s := storetest.Open(t, gitstate.Options{RemoteURL: remote, Retry: gitstate.Retry{Races: 200}})
 		for j := range receipts {
 			want[fmt.Sprintf("units/u%d-%d.yaml", i, j)] = fmt.Sprintln(i, j)
 		}
 		wg.Go(func() {
 			for j := range receipts {
 				path := fmt.Sprintf("units/u%d-%d.yaml", i, j)
-				if _, err := s.Publisher.Update(t.Context(), "gitopsctr/observed/dev", put("Observe", map[string]string{path: fmt.Sprintln(i, j)})); err != nil {
+				if _, err := s.Queue.Update(t.Context(), "gitopsctr/observed/dev", storetest.Put("Observe", map[string]string{path: fmt.Sprintln(i, j)})); err != nil {
 					t.Error(err)
 				}
 			}
 		})
 	}
 	wg.Wait()
-	got := contents(t, fetch(t, open(t, gitstate.Options{RemoteURL: remote}), "gitopsctr/observed/dev"))
+	got := storetest.Contents(t, storetest.Fetch(t, storetest.Open(t, gitstate.Options{RemoteURL: remote}), "gitopsctr/observed/dev"))
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("receipts (-want +got):\n%s", diff)
 	}
@@ -295,8 +288,8 @@ func TestConcurrentPublishers(t *testing.T) {
 func TestPublishNeverDropsHistory(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	head := publish(t, s, "b", "m", map[string]string{"f": "1"}).After
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	head := storetest.Publish(t, s, "b", "m", map[string]string{"f": "1"}).After
 	orphan := next(t, s, gitstate.EmptySnapshot(), map[string]string{"f": "2"})
 	if _, err := s.Publisher.Publish(t.Context(), "b", orphan.Revision(), head.Revision()); err == nil {
 		t.Error("a commit that is not built on the head was published")
@@ -313,7 +306,7 @@ func TestTemporaryRepositoryIsRemoved(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	publish(t, s, "b", "m", map[string]string{"f": "1"})
+	storetest.Publish(t, &storetest.Store{Store: s, Queue: push.NewQueue(s, 0)}, "b", "m", map[string]string{"f": "1"})
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}

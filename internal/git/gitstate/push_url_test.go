@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 func TestPushURL(t *testing.T) {
@@ -32,7 +33,7 @@ func TestPushURL(t *testing.T) {
 			for _, at := range test.push {
 				gittest.Run(t, clone, "config", "--add", "remote.origin.pushurl", at)
 			}
-			s := open(t, gitstate.Options{Workspace: clone})
+			s := storetest.Open(t, gitstate.Options{Workspace: clone})
 			err := s.Publisher.CheckPushURL()
 			switch {
 			case err == nil && test.refused == "":

@@ -20,9 +20,8 @@ type Remote struct {
 	objects  *objects
 	expected expectedCommits
 
-	mu        sync.Mutex
-	heads     map[string]plumbing.Hash // as last fetched or pushed; zero for a missing branch
-	contended map[string]bool          // branches on which this run has lost a race; their cached heads are not used
+	mu    sync.Mutex
+	heads map[string]plumbing.Hash // as last fetched or pushed; zero for a missing branch
 }
 
 // URL returns the address without credentials, with insteadOf rules applied.
@@ -173,26 +172,6 @@ func (r *Remote) LastSeen(refs ...string) (map[string]*Snapshot, error) {
 		heads[ref] = snapshot
 	}
 	return heads, nil
-}
-
-// cached returns the cached heads of refs for a publication of ref. It returns false if one of them is not cached, or if other
-// runs publish ref too.
-func (r *Remote) cached(ref string, refs []string) (map[string]*Snapshot, bool) {
-	r.mu.Lock()
-	contended := r.contended[ref]
-	r.mu.Unlock()
-	if contended {
-		return nil, false
-	}
-	heads, err := r.LastSeen(refs...)
-	return heads, err == nil
-}
-
-// markContended records that another run publishes the branch, so its head is fetched before every publication.
-func (r *Remote) markContended(ref string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.contended[ref] = true
 }
 
 // recordHeads caches the heads after a push.

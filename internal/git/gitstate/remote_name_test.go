@@ -5,18 +5,19 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 func TestResolveFindsNamesThatAShallowCloneLacks(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 4)
+	remote, ids := storetest.SourceRemote(t, 4)
 	gittest.Run(t, remote, "tag", "-a", "-m", "v1", "v1", ids[0])
 	gittest.Run(t, remote, "branch", "v1", ids[1])
 	gittest.Run(t, remote, "branch", "fix/orders", ids[2])
 	gittest.Run(t, remote, "update-ref", "refs/pull/7/head", ids[1])
 	clone := t.TempDir()
 	gittest.Run(t, clone, "clone", "--quiet", "--depth=1", "--no-tags", "--branch=main", "file://"+remote, ".")
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 
 	for name, want := range map[string]string{
 		"v1": ids[0], "refs/tags/v1": ids[0], "refs/heads/v1": ids[1], "fix/orders": ids[2], "origin/fix/orders": ids[2],
@@ -34,7 +35,7 @@ func TestResolveFindsNamesThatAShallowCloneLacks(t *testing.T) {
 	if _, known := s.Known(t.Context(), "refs/heads/v1"); known {
 		t.Error("Known found a branch that the clone lacks")
 	}
-	if got, err := open(t, gitstate.Options{Workspace: clone, Offline: true}).Resolve(t.Context(), "v1"); err == nil {
+	if got, err := storetest.Open(t, gitstate.Options{Workspace: clone, Offline: true}).Resolve(t.Context(), "v1"); err == nil {
 		t.Errorf("offline: want an error, got %s", got)
 	}
 }

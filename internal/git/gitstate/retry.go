@@ -10,13 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// Retry limits the retries of [Publisher.Update] and [Publisher.Publish]. Zero fields select the defaults.
+// Retry limits the retries of [Publisher.Repeat] and [Publisher.Publish]. Zero fields select the defaults.
 type Retry struct {
 	Races    int           // maximum number of lost races; default 500
 	Attempts int           // maximum number of outages; default 500, so that Window ends the retries first
 	Window   time.Duration // how long an outage is retried; default 2 minutes
 	Delay    time.Duration // mean delay before the second attempt, doubled each time up to 2 seconds; default 50 ms
-	Gather   time.Duration // how long an update waits for others at most, see [Publisher.SetBatching]; default 1 second
 }
 
 const (
@@ -25,6 +24,12 @@ const (
 	// maxTimeouts is how many timed-out pushes extend the retry window by the time that they took.
 	maxTimeouts = 2
 )
+
+// Repeat calls attempt again after each lost race and outage, within the limits of [Options.Retry]. attempt reads the branches, makes its
+// commits and calls [Publisher.TryPublish].
+func (p *Publisher) Repeat(ctx context.Context, attempt func() error) error {
+	return p.retry.publish(ctx, attempt)
+}
 
 // publish repeats a push after lost races and outages. Only outages have a time limit: a lost race shows that the remote works, and a run
 // that gives up may lose the Receipt of a change that it has made. Delays after a race stay short, because a client that backs off for
@@ -106,5 +111,5 @@ func (l *lockWatch) stale(err error) bool {
 
 func (r Retry) withDefaults() Retry {
 	return Retry{Races: cmp.Or(r.Races, 500), Attempts: cmp.Or(r.Attempts, 500), Window: cmp.Or(r.Window, 2*time.Minute),
-		Delay: cmp.Or(r.Delay, 50*time.Millisecond), Gather: cmp.Or(r.Gather, time.Second)}
+		Delay: cmp.Or(r.Delay, 50*time.Millisecond)}
 }

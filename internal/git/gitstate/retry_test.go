@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -29,7 +30,7 @@ func TestCutDownloadIsRepeated(t *testing.T) {
 		_, _ = chance.Read(content) // never fails
 		files[fmt.Sprintf("dir/%d", i)] = string(content)
 	}
-	publish(t, open(t, gitstate.Options{RemoteURL: remote}), "b", "m", files)
+	storetest.Publish(t, storetest.Open(t, gitstate.Options{RemoteURL: remote}), "b", "m", files)
 	for percent := 0; percent < 100; percent += 9 {
 		for _, promise := range []bool{false, true} {
 			t.Run(fmt.Sprint(percent, promise), func(t *testing.T) {
@@ -48,8 +49,8 @@ func TestCutDownloadIsRepeated(t *testing.T) {
 					}
 					_, _ = w.Write(whole.Body.Bytes()[:whole.Body.Len()*percent/100])
 				})
-				s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
-				if diff := cmp.Diff(files, contents(t, fetch(t, s, "b"))); diff != "" {
+				s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+				if diff := cmp.Diff(files, storetest.Contents(t, storetest.Fetch(t, s, "b"))); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)
 				}
 				if got := downloads.Load(); got != 2 {
@@ -75,7 +76,7 @@ func TestReadsAreRetried(t *testing.T) {
 	} {
 		t.Run(http.StatusText(code), func(t *testing.T) {
 			t.Parallel()
-			remote, ids := sourceRemote(t, 1)
+			remote, ids := storetest.SourceRemote(t, 1)
 			var requests atomic.Int32
 			url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
 				if strings.HasSuffix(r.URL.Path, "/info/refs") && requests.Add(1) == 1 {
@@ -84,7 +85,7 @@ func TestReadsAreRetried(t *testing.T) {
 				}
 				next.ServeHTTP(w, r)
 			})
-			head, _, err := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Remote.Head(t.Context(), "main")
+			head, _, err := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)}).Remote.Head(t.Context(), "main")
 			var fault *transport.FetchError
 			if errors.As(err, &fault); want.kind == "" && (err != nil || head != ids[0]) || want.kind != "" && (fault == nil || fault.Kind != want.kind) {
 				t.Errorf("Head = %q, %v; want %q, error of kind %q", head, err, ids[0], want.kind)
@@ -99,7 +100,7 @@ func TestReadsAreRetried(t *testing.T) {
 // History is stored on disk instead of in memory. A truncated pack must not be kept there either.
 func TestTruncatedHistoryIsFetchedAgain(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 20)
+	remote, ids := storetest.SourceRemote(t, 20)
 	for _, percent := range []int{1, 50, 99} {
 		var downloads atomic.Int32
 		url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
@@ -112,10 +113,10 @@ func TestTruncatedHistoryIsFetchedAgain(t *testing.T) {
 			w.Header().Set("Content-Type", whole.Header().Get("Content-Type"))
 			_, _ = w.Write(whole.Body.Bytes()[:whole.Body.Len()*percent/100])
 		})
-		s := open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
+		s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url)})
 		files := 0
 		err := s.History.Walk(t.Context(), ids[19], func(at *gitstate.Snapshot) (bool, error) {
-			files += len(contents(t, at))
+			files += len(storetest.Contents(t, at))
 			return true, nil
 		})
 		if err != nil || files != 40 || downloads.Load() != 2 {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 func TestEachStoreResolvesHeadOnce(t *testing.T) {
@@ -15,7 +16,7 @@ func TestEachStoreResolvesHeadOnce(t *testing.T) {
 		gittest.Commit(t, clone, message)
 		return gittest.Run(t, clone, "rev-parse", "HEAD")
 	}
-	wantHead := func(s *gitstate.Store, want string) {
+	wantHead := func(s *storetest.Store, want string) {
 		t.Helper()
 		if got, err := s.Resolve(t.Context(), "HEAD"); err != nil || got != want {
 			t.Errorf("HEAD: want %s, got %s, %v", want, got, err)
@@ -23,12 +24,12 @@ func TestEachStoreResolvesHeadOnce(t *testing.T) {
 	}
 
 	first := commit("first")
-	running := open(t, gitstate.Options{Workspace: clone})
+	running := storetest.Open(t, gitstate.Options{Workspace: clone})
 	wantHead(running, first)
 
 	second := commit("second")
 	wantHead(running, first)
-	wantHead(open(t, gitstate.Options{Workspace: clone}), second)
+	wantHead(storetest.Open(t, gitstate.Options{Workspace: clone}), second)
 }
 
 func TestKnownBranchAgreesWithKnown(t *testing.T) {
@@ -42,7 +43,7 @@ func TestKnownBranchAgreesWithKnown(t *testing.T) {
 	gittest.Run(t, clone, "update-ref", "refs/remotes/origin/main", "HEAD")
 	gittest.Run(t, clone, "symbolic-ref", "refs/remotes/origin/HEAD", "refs/remotes/origin/main")
 	gittest.Run(t, clone, "tag", "only-a-tag")
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 	for ref, exists := range map[string]bool{
 		"refs/heads/packed/topic": true, "refs/remotes/origin/main": true, "refs/remotes/origin/HEAD": true,
 		"refs/heads/packed": false, "refs/heads/only-a-tag": false, "refs/remotes/other/main": false,

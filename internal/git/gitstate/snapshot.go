@@ -38,6 +38,17 @@ func EmptySnapshot() *Snapshot {
 // Revision returns the full commit ID, or "" for the empty snapshot.
 func (s *Snapshot) Revision() string { return s.revision }
 
+// RevisionOrNone is like Revision, but also returns "" for a nil Snapshot, which stands for a missing branch.
+func (s *Snapshot) RevisionOrNone() string {
+	if s == nil {
+		return ""
+	}
+	return s.revision
+}
+
+// FileCount returns the number of files at any depth.
+func (s *Snapshot) FileCount() int { return s.root.count() }
+
 // Parents returns the full IDs of the commit's parents.
 func (s *Snapshot) Parents() []string { return append([]string(nil), s.parents...) }
 

@@ -11,12 +11,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 func TestFetchReadsHeads(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 2)
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	remote, ids := storetest.SourceRemote(t, 2)
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 
 	heads, err := s.Remote.Fetch(t.Context(), "main", "absent")
 	if err != nil {
@@ -35,7 +36,7 @@ func TestFetchReadsHeads(t *testing.T) {
 	if diff := cmp.Diff([]string{ids[0]}, main.Parents()); diff != "" {
 		t.Errorf("parents (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "1\n"}, contents(t, main)); diff != "" {
+	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "1\n"}, storetest.Contents(t, main)); diff != "" {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
 	if err := fstest.TestFS(main, "dir/stable", "n"); err != nil {
@@ -45,7 +46,7 @@ func TestFetchReadsHeads(t *testing.T) {
 
 func TestFetchFromEmptyRemote(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	heads, err := s.Remote.Fetch(t.Context(), "main")
 	if err != nil || len(heads) != 0 {
 		t.Errorf("Fetch = %v, %v; want nothing", heads, err)
@@ -57,8 +58,8 @@ func TestFetchFromEmptyRemote(t *testing.T) {
 
 func TestHeadIsFresh(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 2)
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	remote, ids := storetest.SourceRemote(t, 2)
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	for _, want := range []string{ids[1], ids[0]} {
 		gittest.Run(t, remote, "update-ref", "refs/heads/main", want)
 		got, ok, err := s.Remote.Head(t.Context(), "main")
@@ -78,8 +79,8 @@ func TestHeadIsFresh(t *testing.T) {
 
 func TestSnapshotListsInPathOrder(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
-	snapshot := publish(t, s, "b", "m", map[string]string{
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	snapshot := storetest.Publish(t, s, "b", "m", map[string]string{
 		"a/x": "1", "a-b": "2", "a.c": "3", "a0": "4", "units/b.yaml": "5", "units/a/z": "6", "unitsx": "7",
 	}).After
 	paths := func(prefix string) (out []string) {
@@ -113,15 +114,15 @@ func TestSnapshotListsInPathOrder(t *testing.T) {
 
 func TestSnapshotIsImmutable(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
-	snapshot := publish(t, s, "b", "m", map[string]string{"f": "old"}).After
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	snapshot := storetest.Publish(t, s, "b", "m", map[string]string{"f": "old"}).After
 	data, err := snapshot.ReadFile("f")
 	if err != nil {
 		t.Fatal(err)
 	}
 	copy(data, "NEW")
-	publish(t, s, "b", "m", map[string]string{"f": "next"})
-	if diff := cmp.Diff(map[string]string{"f": "old"}, contents(t, snapshot)); diff != "" {
+	storetest.Publish(t, s, "b", "m", map[string]string{"f": "next"})
+	if diff := cmp.Diff(map[string]string{"f": "old"}, storetest.Contents(t, snapshot)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -139,12 +140,12 @@ func TestEmptySnapshot(t *testing.T) {
 
 func TestSnapshotReportsLinksAndSubmodules(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 1)
+	remote, ids := storetest.SourceRemote(t, 1)
 	link := gittest.Run(t, remote, "rev-parse", "main:n")
 	tree := gittest.Input(t, remote, "120000 blob "+link+"\tlink\n160000 commit "+ids[0]+"\tmodule\n100755 blob "+link+"\trun\n", "mktree")
 	gittest.Run(t, remote, "update-ref", "refs/heads/odd", gittest.Run(t, remote, "commit-tree", "-m", "odd", tree))
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	odd := fetch(t, s, "odd")
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	odd := storetest.Fetch(t, s, "odd")
 	got := map[string]fs.FileMode{}
 	for _, f := range odd.Files("") {
 		got[f.Path] = f.Mode
@@ -164,10 +165,10 @@ func TestSnapshotReportsLinksAndSubmodules(t *testing.T) {
 func TestSourceSnapshotOfCommitMissingFromShallowClone(t *testing.T) {
 	t.Parallel()
 	for _, allowed := range []string{"true", "false"} {
-		remote, ids := sourceRemote(t, 5)
+		remote, ids := storetest.SourceRemote(t, 5)
 		gittest.Run(t, remote, "config", "uploadpack.allowReachableSHA1InWant", allowed)
-		clone := shallowClone(t, remote)
-		s := open(t, gitstate.Options{Workspace: clone})
+		clone := storetest.ShallowClone(t, remote)
+		s := storetest.Open(t, gitstate.Options{Workspace: clone})
 		got, err := s.Resolve(t.Context(), ids[1])
 		if err != nil || got != ids[1] {
 			t.Fatalf("allowed=%s: Resolve = %s, %v; want %s", allowed, got, err, ids[1])
@@ -176,7 +177,7 @@ func TestSourceSnapshotOfCommitMissingFromShallowClone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "1\n"}, contents(t, old)); diff != "" {
+		if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "1\n"}, storetest.Contents(t, old)); diff != "" {
 			t.Errorf("allowed=%s (-want +got):\n%s", allowed, diff)
 		}
 	}
@@ -184,25 +185,25 @@ func TestSourceSnapshotOfCommitMissingFromShallowClone(t *testing.T) {
 
 func TestSourceSnapshotOfPartialClone(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 3)
+	remote, ids := storetest.SourceRemote(t, 3)
 	gittest.Run(t, remote, "config", "uploadpack.allowFilter", "true")
 	clone := filepath.Join(t.TempDir(), "clone")
 	gittest.Run(t, ".", "clone", "--quiet", "--no-checkout", "--filter=blob:none", "file://"+remote, clone)
-	s := open(t, gitstate.Options{Workspace: clone})
+	s := storetest.Open(t, gitstate.Options{Workspace: clone})
 	snapshot, err := s.SourceSnapshot(t.Context(), ids[2])
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "2\n"}, contents(t, snapshot)); diff != "" {
+	if diff := cmp.Diff(map[string]string{"dir/stable": "stable\n", "n": "2\n"}, storetest.Contents(t, snapshot)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
 func TestPrefetchedCommitsNeedNoRemote(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 5)
+	remote, ids := storetest.SourceRemote(t, 5)
 	gittest.Run(t, remote, "config", "uploadpack.allowReachableSHA1InWant", "true")
-	s := open(t, gitstate.Options{Workspace: shallowClone(t, remote)})
+	s := storetest.Open(t, gitstate.Options{Workspace: storetest.ShallowClone(t, remote)})
 	s.Remote.Prefetch(t.Context(), []string{ids[0], "", ids[2], ids[0]})
 	if err := os.RemoveAll(remote); err != nil {
 		t.Fatal(err)
@@ -212,7 +213,7 @@ func TestPrefetchedCommitsNeedNoRemote(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := contents(t, commit)["n"]; got != want {
+		if got := storetest.Contents(t, commit)["n"]; got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
 	}

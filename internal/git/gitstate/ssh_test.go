@@ -18,6 +18,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -98,7 +99,7 @@ func serveSSH(conn net.Conn, cfg *ssh.ServerConfig) {
 
 func TestSSH(t *testing.T) {
 	t.Parallel()
-	remote, ids := sourceRemote(t, 2)
+	remote, ids := storetest.SourceRemote(t, 2)
 	dir := t.TempDir()
 	newKey := func(name string) (string, ssh.PublicKey) {
 		public, private, err := ed25519.GenerateKey(rand.Reader)
@@ -131,12 +132,12 @@ func TestSSH(t *testing.T) {
 	known, wrong := knownHosts("known_hosts", host), knownHosts("wrong_hosts", otherKey)
 
 	url := "ssh://git@" + address + remote
-	s := open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}})
-	if got := fetch(t, s, "main").Revision(); got != ids[1] {
+	s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}})
+	if got := storetest.Fetch(t, s, "main").Revision(); got != ids[1] {
 		t.Errorf("main = %s, want %s", got, ids[1])
 	}
-	publish(t, s, "state", "m", map[string]string{"f": "1"})
-	r := publish(t, s, "state", "m", map[string]string{"f": "2"})
+	storetest.Publish(t, s, "state", "m", map[string]string{"f": "1"})
+	r := storetest.Publish(t, s, "state", "m", map[string]string{"f": "2"})
 	if got := gittest.Run(t, remote, "rev-parse", "state"); got != r.After.Revision() {
 		t.Errorf("state = %s, want %s", got, r.After.Revision())
 	}
@@ -145,13 +146,13 @@ func TestSSH(t *testing.T) {
 		"unknown user": {SSHKeyFile: otherFile, KnownHostsFiles: []string{known}},
 		"wrong host":   {SSHKeyFile: keyFile, KnownHostsFiles: []string{wrong}},
 	} {
-		_, err := open(t, gitstate.Options{RemoteURL: url, Credentials: c}).Remote.Fetch(t.Context(), "main")
+		_, err := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: c}).Remote.Fetch(t.Context(), "main")
 		var fault *transport.FetchError
 		if !errors.As(err, &fault) || fault.Kind != transport.Auth {
 			t.Errorf("%s: error = %v, want Auth", title, err)
 		}
 	}
-	_, err := open(t, gitstate.Options{RemoteURL: url + "x", Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).
+	_, err := storetest.Open(t, gitstate.Options{RemoteURL: url + "x", Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}}).
 		Remote.Fetch(t.Context(), "main")
 	var fault *transport.FetchError
 	if !errors.As(err, &fault) || fault.Kind != transport.NotFound {

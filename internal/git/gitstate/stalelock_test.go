@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -19,22 +20,22 @@ import (
 func TestStaleLockIsNamed(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	publish(t, s, "b", "first", map[string]string{"a": "1"})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	storetest.Publish(t, s, "b", "first", map[string]string{"a": "1"})
 	lock := filepath.Join(remote, "refs", "heads", "b.lock")
 	gittest.Write(t, lock, "")
 	old := time.Now().Add(-time.Hour)
 	if err := os.Chtimes(lock, old, old); err != nil {
 		t.Fatal(err)
 	}
-	_, err := s.Publisher.Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
+	_, err := s.Queue.Update(t.Context(), "b", storetest.Put("second", map[string]string{"a": "2"}))
 	var push *transport.PushError
 	if !errors.As(err, &push) || push.Kind != transport.Locked || !strings.Contains(push.Fix, "remove the stale lock: ") || !strings.Contains(push.Fix, "b.lock, which is 1h0m") {
 		t.Fatalf("want the lock named, got %v", err)
 	}
 	// Behind a server its age cannot be seen: it is named once it has been in the way for a while.
 	url := serve(t, remote, nil)
-	_, err = open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Retry: gitstate.Retry{Races: 2}}).Publisher.Update(t.Context(), "b", put("second", map[string]string{"a": "2"}))
+	_, err = storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: tokenFor(url), Retry: gitstate.Retry{Races: 2}}).Queue.Update(t.Context(), "b", storetest.Put("second", map[string]string{"a": "2"}))
 	if !errors.As(err, &push) || !strings.Contains(push.Fix, "remove the stale lock on the server: ") || !strings.HasSuffix(push.Fix, "b.lock") {
 		t.Errorf("behind a server: want the lock named, got %v", err)
 	}
@@ -42,7 +43,7 @@ func TestStaleLockIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	time.AfterFunc(300*time.Millisecond, func() { _ = os.Remove(lock) })
-	if _, err := s.Publisher.Update(t.Context(), "b", put("second", map[string]string{"a": "2"})); err != nil {
+	if _, err := s.Queue.Update(t.Context(), "b", storetest.Put("second", map[string]string{"a": "2"})); err != nil {
 		t.Errorf("a lock that went away: %v", err)
 	}
 }
@@ -51,9 +52,9 @@ func TestStaleLockIsNamed(t *testing.T) {
 func TestCancelledPushLeavesNoLock(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	publish(t, s, "b", "first", map[string]string{"a": "1"})
-	hook(t, remote, "reference-transaction", `test "$1" = prepared || exit 0; touch begun
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	storetest.Publish(t, s, "b", "first", map[string]string{"a": "1"})
+	storetest.Hook(t, remote, "reference-transaction", `test "$1" = prepared || exit 0; touch begun
 i=0
 until test -e cancelled; do test $i -lt 3000 || exit 1; i=$((i+1)); sleep 0.1; done
 sleep 0.5 # time for the cancellation to take effect`)
@@ -61,7 +62,7 @@ sleep 0.5 # time for the cancellation to take effect`)
 	defer cancel()
 	done := make(chan error, 1)
 	go func() {
-		_, err := s.Publisher.Update(ctx, "b", put("second", map[string]string{"a": "2"}))
+		_, err := s.Queue.Update(ctx, "b", storetest.Put("second", map[string]string{"a": "2"}))
 		done <- err
 	}()
 	hosttest.Await(t, "the hook to start", func() bool {

@@ -123,7 +123,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 		return nil, errors.Join(err, os.RemoveAll(s.tempDir))
 	}
 
-	s.Remote = &Remote{conn: conn, clone: s.Clone, objects: s.objects, heads: map[string]plumbing.Hash{}, contended: map[string]bool{}}
+	s.Remote = &Remote{conn: conn, clone: s.Clone, objects: s.objects, heads: map[string]plumbing.Hash{}}
 	s.History = &History{objects: s.objects, remote: s.Remote, log: map[plumbing.Hash]LogEntry{}, nodes: map[plumbing.Hash]node{}}
 	if s.Clone.lacksHistory() && !s.offline {
 		s.History.budget.left = bestEffortFetches
@@ -131,8 +131,8 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	}
 	s.Committer = &Committer{objects: s.objects, identity: o.Identity, signingKey: o.SigningKey, now: o.Now}
 	s.Publisher = &Publisher{
-		objects: s.objects, remote: s.Remote, history: s.History, committer: s.Committer, retry: o.Retry,
-		queues: map[string]*queue{}, additional: map[string]AdditionalRefsFunc{}, accepted: map[string]int{},
+		objects: s.objects, remote: s.Remote, history: s.History, retry: o.Retry,
+		additional: map[string]AdditionalRefsFunc{}, accepted: map[string]int{},
 	}
 	if o.RemoteURL == "" {
 		s.Publisher.pushURLErr = s.Clone.checkPushURL(ctx, settings, o.RemoteName, url, conn.String())

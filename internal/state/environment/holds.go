@@ -12,8 +12,8 @@ func (v *View) HoldRef() string { return holds.Ref(v.Refs.Desired) }
 
 // HoldBranch returns the writer of the environment's hold branch.
 func (v *View) HoldBranch() holds.Branch {
-	return holds.Branch{Store: v.repository.Store, Environment: v.Environment, DesiredRef: v.Refs.Desired, By: v.repository.By,
-		Refusal: v.Rules.CheckRefNames()}
+	return holds.Branch{Store: v.repository.Store, Queue: v.repository.Queue, Environment: v.Environment, DesiredRef: v.Refs.Desired,
+		By: v.repository.By, Refusal: v.Rules.CheckRefNames()}
 }
 
 // WithHolds returns the view with other holds. Its inputs are not checked again.

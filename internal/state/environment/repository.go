@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -19,6 +20,8 @@ import (
 // A Repository is a checkout and its remote.
 type Repository struct {
 	Store *gitstate.Store
+	// Queue publishes changes to the branches of Store. It may be nil in a Repository that is only read.
+	Queue *push.Queue
 	// Work is the worktree.
 	Work *authored.Tree
 	// Remote is the remote's name in the clone.
@@ -123,7 +126,7 @@ func (r *Repository) OpenLeases(p Project, environment string, refs resource.Ref
 	if err != nil || ref == "" {
 		return nil, err
 	}
-	return lease.New(r.Store, ref, refs, r.LeaseOwner)
+	return lease.New(r.Store, r.Queue, ref, refs, r.LeaseOwner)
 }
 
 // Heads fetches the heads of branches. Offline it reads the remote-tracking refs.

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -64,8 +65,8 @@ func TestRefreshFollowsTheBranches(t *testing.T) {
 
 func publish(t *testing.T, r *environment.Repository, ref, path string, data []byte) *gitstate.Snapshot {
 	t.Helper()
-	result, err := r.Store.Publisher.Update(t.Context(), ref, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-		return []gitstate.Change{{Message: "publish " + path, Edits: []gitstate.Edit{{Path: path, Content: data}}}}, nil
+	result, err := r.Queue.Update(t.Context(), ref, func(*gitstate.Snapshot) ([]push.Change, error) {
+		return []push.Change{{Message: "publish " + path, Edits: []gitstate.Edit{{Path: path, Content: data}}}}, nil
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -97,5 +98,5 @@ func repository(t *testing.T) (remote string, r *environment.Repository) {
 	if !ok {
 		t.Fatal("the worktree cannot be read")
 	}
-	return remote, &environment.Repository{Store: store, Work: authored.Follow(files), Remote: "origin"}
+	return remote, &environment.Repository{Store: store, Queue: push.NewQueue(store, 0), Work: authored.Follow(files), Remote: "origin"}
 }

@@ -6,12 +6,14 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // A Branch writes the holds of one environment. Each change is applied to the current head, so runs never lose each other's holds.
 type Branch struct {
 	Store                   *gitstate.Store
+	Queue                   *push.Queue
 	Environment, DesiredRef string
 	// By names the user of this run, and is "" if that is unknown.
 	By string
@@ -73,7 +75,7 @@ func (b Branch) update(ctx context.Context, message string, edit func(List) List
 	if err != nil {
 		return err
 	}
-	_, err = b.Store.Publisher.Update(ctx, Ref(b.DesiredRef), func(head *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err = b.Queue.Update(ctx, Ref(b.DesiredRef), func(head *gitstate.Snapshot) ([]push.Change, error) {
 		current, err := b.current(ctx, head, desired, implied)
 		if err != nil {
 			return nil, err
@@ -86,7 +88,7 @@ func (b Branch) update(ctx context.Context, message string, edit func(List) List
 		if document.BlobID(content) == head.BlobID(fileName) {
 			return nil, nil
 		}
-		return []gitstate.Change{{Message: message, Edits: []gitstate.Edit{{Path: fileName, Content: content}}}}, nil
+		return []push.Change{{Message: message, Edits: []gitstate.Edit{{Path: fileName, Content: content}}}}, nil
 	})
 	return err
 }

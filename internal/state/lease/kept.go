@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 )
 
 // keptMark separates a lease's owner from the reason for keeping it. Other implementations read both as the owner's name.
@@ -22,7 +23,7 @@ var stateMark = regexp.MustCompile(`; state sha256:([0-9a-f]{64}) of workspace (
 // value. An earlier mark stays. It returns the marked lease, or nil if the lease is gone or belongs to another run.
 func (s *Store) Keep(ctx context.Context, l *records.EffectLease, why string, state driver.UnsavedState) (*records.EffectLease, error) {
 	var marked *records.EffectLease
-	_, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := s.queue.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]push.Change, error) {
 		marked = nil
 		stored, err := Find(current, l.QualifiedName)
 		if err != nil || stored == nil || stored.Token != l.Token {
@@ -45,7 +46,7 @@ func (s *Store) Keep(ctx context.Context, l *records.EffectLease, why string, st
 		change := removal("Keep effect lease for "+l.QualifiedName, l.QualifiedName)
 		change.Edits = slices.DeleteFunc(change.Edits, func(e gitstate.Edit) bool { return e.Path == kept.Path() })
 		change.Edits = append(change.Edits, gitstate.Edit{Path: kept.Path(), Content: data})
-		return []gitstate.Change{change}, nil
+		return []push.Change{change}, nil
 	})
 	if err != nil {
 		return nil, err

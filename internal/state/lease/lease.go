@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 )
 
 // storeMark is the content of the file that identifies a lease branch.
@@ -20,19 +21,20 @@ const storeMark = "branch\n"
 // A Store is the lease branch of one environment.
 type Store struct {
 	git   *gitstate.Store
+	queue *push.Queue
 	ref   string
 	owner string
 }
 
 // New returns the store on branch ref, which must not be the desired or observed branch. owner is a formatted Owner.
-func New(git *gitstate.Store, ref string, refs resource.Refs, owner string) (*Store, error) {
+func New(git *gitstate.Store, queue *push.Queue, ref string, refs resource.Refs, owner string) (*Store, error) {
 	// On these branches, taking a lease would move the head that the run expects to stay unchanged.
 	roles := map[string]string{refs.Desired: "desired", refs.Observed: "observed"}
 	if role := roles[ref]; role != "" {
 		return nil, fmt.Errorf("the lease branch %s is also the %s branch of the environment; name another branch in spec.effectLease.store.branch.ref of the Project, "+
 			"for example gitopsctr/leases/{environment}", ref, role)
 	}
-	return &Store{git: git, ref: ref, owner: owner}, nil
+	return &Store{git: git, queue: queue, ref: ref, owner: owner}, nil
 }
 
 // Ref returns the short name of the lease branch.
@@ -51,7 +53,7 @@ type Claim struct {
 	// Ended, if set, reports whether the run behind an existing lease has ended. Such a lease is replaced.
 	Ended func(*records.EffectLease) (bool, error)
 	// Extra, if set, is a change to another branch that may be sent in the push that creates the lease.
-	Extra *gitstate.Extra
+	Extra *push.Extra
 }
 
 // A LockedError reports that another run holds the Unit's lease.
@@ -74,13 +76,13 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*records.EffectLease, err
 		return nil, err
 	}
 	acquired := fresh
-	_, err = s.git.Publisher.UpdateWith(ctx, s.ref, nil, c.Extra, func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err = s.queue.UpdateWith(ctx, s.ref, nil, c.Extra, func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]push.Change, error) {
 		acquired = fresh
 		existing, err := Find(current, c.Unit)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", s.ref, err)
 		}
-		var changes []gitstate.Change
+		var changes []push.Change
 		switch {
 		case existing == nil:
 		case existing.Token == token: // an earlier push succeeded, but its response was lost
@@ -98,7 +100,7 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*records.EffectLease, err
 			}
 			changes = append(changes, removal("Release effect lease for "+c.Unit, c.Unit))
 		}
-		return append(changes, gitstate.Change{
+		return append(changes, push.Change{
 			Message: fmt.Sprintf("Acquire effect lease for %s (%s)", c.Unit, token),
 			Edits:   []gitstate.Edit{mark(), {Path: fresh.Path(), Content: data}},
 		}), nil
@@ -138,8 +140,8 @@ func mark() gitstate.Edit {
 }
 
 // removal returns a commit that removes a Unit's lease file in every format.
-func removal(message, unit string) gitstate.Change {
-	c := gitstate.Change{Message: message, Edits: []gitstate.Edit{mark()}}
+func removal(message, unit string) push.Change {
+	c := push.Change{Message: message, Edits: []gitstate.Edit{mark()}}
 	for _, path := range resource.Representations(resource.LeasesPath + "/" + unit) {
 		c.Edits = append(c.Edits, gitstate.Edit{Path: path, Delete: true})
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
@@ -48,7 +49,7 @@ func (r remote) open(t *testing.T, owner string) *lease.Store {
 			t.Error(err)
 		}
 	})
-	s, err := lease.New(git, branch, refs, owner)
+	s, err := lease.New(git, push.NewQueue(git, 0), branch, refs, owner)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -229,12 +230,12 @@ func TestReadsForeignLeases(t *testing.T) {
 	t.Cleanup(func() { _ = git.Close() })
 	yaml := "schema: 1\nkind: UnitEffectLease\nunitName: app\nqualifiedName: app\nuid: d1-1\ntoken: lease-1\nowner: someone\ndesiredRevision: " + strings.Repeat("c", 40) + "\n"
 	publish := func(files map[string]string) *gitstate.Snapshot {
-		result, err := git.Publisher.Update(t.Context(), branch, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-			c := gitstate.Change{Message: "x"}
+		result, err := push.NewQueue(git, 0).Update(t.Context(), branch, func(*gitstate.Snapshot) ([]push.Change, error) {
+			c := push.Change{Message: "x"}
 			for path, content := range files {
 				c.Edits = append(c.Edits, gitstate.Edit{Path: ".gitopsctr/effect-leases/units/" + path, Content: []byte(content)})
 			}
-			return []gitstate.Change{c}, nil
+			return []push.Change{c}, nil
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -261,7 +262,7 @@ func TestReadsForeignLeases(t *testing.T) {
 func TestSharedBranchIsRefused(t *testing.T) {
 	t.Parallel()
 	for role, ref := range map[string]string{"desired": refs.Desired, "observed": refs.Observed} {
-		if _, err := lease.New(nil, ref, refs, "x"); err == nil || !strings.Contains(err.Error(), "is also the "+role+" branch") {
+		if _, err := lease.New(nil, nil, ref, refs, "x"); err == nil || !strings.Contains(err.Error(), "is also the "+role+" branch") {
 			t.Errorf("%s: got %v", role, err)
 		}
 	}

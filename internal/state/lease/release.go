@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 )
 
 // A MismatchError refuses to remove a lease with a different UID or token.
@@ -22,20 +23,20 @@ func (e *MismatchError) Error() string {
 
 // Release removes the caller's lease. A missing lease is not an error.
 func (s *Store) Release(ctx context.Context, l *records.EffectLease) error {
-	_, err := s.git.Publisher.UpdateReading(ctx, s.ref, nil, s.Releasing(l).Build)
+	_, err := s.queue.UpdateReading(ctx, s.ref, nil, s.Releasing(l).Build)
 	return err
 }
 
 // Releasing returns the change that Release would push, so that the caller can send it with the push of another branch.
-func (s *Store) Releasing(l *records.EffectLease) *gitstate.Extra {
-	return &gitstate.Extra{Ref: s.ref, Build: func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+func (s *Store) Releasing(l *records.EffectLease) *push.Extra {
+	return &push.Extra{Ref: s.ref, Build: func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]push.Change, error) {
 		return s.remove(current, "Release effect lease for "+l.QualifiedName, l.QualifiedName, l.UID, l.Token)
 	}}
 }
 
 // Recover removes an abandoned lease if the UID and token match. It returns the new commit, or "" if there was no lease.
 func (s *Store) Recover(ctx context.Context, unit, uid, token string) (revision string, err error) {
-	result, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	result, err := s.queue.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]push.Change, error) {
 		return s.remove(current, "Recover abandoned effect lease for "+unit, unit, uid, token)
 	})
 	if err != nil || len(result.Commits) == 0 {
@@ -45,7 +46,7 @@ func (s *Store) Recover(ctx context.Context, unit, uid, token string) (revision 
 }
 
 // remove returns the commit that removes a Unit's lease, or none if there is no lease. It refuses another UID or token.
-func (s *Store) remove(current *gitstate.Snapshot, message, unit, uid, token string) ([]gitstate.Change, error) {
+func (s *Store) remove(current *gitstate.Snapshot, message, unit, uid, token string) ([]push.Change, error) {
 	stored, err := Find(current, unit)
 	switch {
 	case err != nil:
@@ -57,5 +58,5 @@ func (s *Store) remove(current *gitstate.Snapshot, message, unit, uid, token str
 	case stored.Token != token:
 		return nil, &MismatchError{s.ref, stored, "token"}
 	}
-	return []gitstate.Change{removal(message, unit)}, nil
+	return []push.Change{removal(message, unit)}, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 )
 
 func TestALockKeepsAParentThatTheServerDoesNotServe(t *testing.T) {
@@ -80,6 +81,7 @@ git merge-base --is-ancestor "$2" "$3" || { echo 'non-fast-forward pushes are no
 			t.Cleanup(func() { _ = store.Close() })
 			keeper := &Keeper{Store: store, Environment: "prod", Desired: "prod", LockOnly: c.lockOnly, Now: time.Now}
 			var required []Pin
+			queue := push.NewQueue(store, 0)
 			store.Publisher.SetAdditionalRefs("prod", func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 				return keeper.ForPublication(ctx, "prod", head.Revision(), required)
 			})
@@ -98,8 +100,8 @@ git merge-base --is-ancestor "$2" "$3" || { echo 'non-fast-forward pushes are no
 				if release == "merged" {
 					err = keeper.Tidy(t.Context(), heads["prod"].Revision(), required)
 				} else {
-					_, err = store.Publisher.Update(t.Context(), "prod", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-						return []gitstate.Change{{Message: release, Edits: []gitstate.Edit{{Path: "release", Content: []byte(release)}}}}, nil
+					_, err = queue.Update(t.Context(), "prod", func(*gitstate.Snapshot) ([]push.Change, error) {
+						return []push.Change{{Message: release, Edits: []gitstate.Edit{{Path: "release", Content: []byte(release)}}}}, nil
 					})
 				}
 				if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -207,7 +208,7 @@ func TestRequireForge(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = store.Close() })
-		publisher := publish.Publisher{Environments: &environment.Repository{Store: store}}
+		publisher := publish.Publisher{Environments: &environment.Repository{Store: store, Queue: push.NewQueue(store, 0)}}
 		if _, err := publisher.RequireForge(); !strings.HasPrefix(fmt.Sprint(err), want) {
 			t.Errorf("%s: want %q, got %v", remote, want, err)
 		}

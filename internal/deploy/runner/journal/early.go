@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -13,7 +14,7 @@ import (
 // An earlyRecord is an attempt record that was pushed with the Unit's lease, before the driver started. It saves the push in
 // BeginChange. If the driver changes nothing, the record that it replaced counts again.
 type earlyRecord struct {
-	push *gitstate.Extra
+	push *push.Extra
 	// blob is the blob ID of the pushed record.
 	blob string
 	// replaced is the Unit's record before the push, and replacedData is its file. Both are nil if there was none.
@@ -24,10 +25,10 @@ type earlyRecord struct {
 // StartEarly returns the attempt record to push with the Unit's lease. An attempt record marks the Unit's Receipt as stale, so it is
 // written this early only if the Unit has no Receipt for its desired document anyway. The caller must call Withdraw before it releases
 // the lease.
-func (j *Journal) StartEarly() *gitstate.Extra {
+func (j *Journal) StartEarly() *push.Extra {
 	refs := j.Scope.Refs
 	early := &earlyRecord{}
-	build := func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+	build := func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]push.Change, error) {
 		if _, moved := j.revisionHolding(heads[refs.Desired]); moved || len(j.Predecessors) > 0 {
 			return nil, nil
 		}
@@ -54,7 +55,7 @@ func (j *Journal) StartEarly() *gitstate.Extra {
 		early.blob = document.BlobID(data)
 		return j.writeAttempt(attempt, "Start")
 	}
-	early.push = &gitstate.Extra{Ref: refs.Observed, Others: []string{refs.Desired}, Build: build}
+	early.push = &push.Extra{Ref: refs.Observed, Others: []string{refs.Desired}, Build: build}
 	j.early = early
 	return early.push
 }
@@ -74,12 +75,12 @@ func (j *Journal) previousAttempt(current *gitstate.Snapshot) (*records.Attempt,
 
 // Withdraw undoes the early record of a task that ends without a change and without a result. release is the release of the
 // lease, which is sent in the same push if possible.
-func (j *Journal) Withdraw(ctx context.Context, release *gitstate.Extra) error {
+func (j *Journal) Withdraw(ctx context.Context, release *push.Extra) error {
 	if j.early == nil || !j.early.push.Published() || j.begun {
 		return nil
 	}
-	_, err := j.Environments.Store.Publisher.UpdateWith(ctx, j.Scope.Refs.Observed, nil, release,
-		func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := j.Environments.Queue.UpdateWith(ctx, j.Scope.Refs.Observed, nil, release,
+		func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]push.Change, error) {
 			if !j.startedEarly(current) {
 				return nil, nil
 			}
@@ -87,7 +88,7 @@ func (j *Journal) Withdraw(ctx context.Context, release *gitstate.Extra) error {
 			if j.early.replaced != nil {
 				edit = gitstate.Edit{Path: edit.Path, Content: j.early.replacedData}
 			}
-			return []gitstate.Change{j.attemptChange("Withdraw", edit)}, nil
+			return []push.Change{j.attemptChange("Withdraw", edit)}, nil
 		})
 	return err
 }

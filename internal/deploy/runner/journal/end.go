@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -50,8 +51,8 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	defer cancel()
 	var record *records.Attempt
 	refs := j.Scope.Refs
-	_, err := j.Environments.Store.Publisher.UpdateReading(ctx, refs.Observed, []string{refs.Desired},
-		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := j.Environments.Queue.UpdateReading(ctx, refs.Observed, []string{refs.Desired},
+		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]push.Change, error) {
 			if !environment.HasUnit(heads[refs.Desired], j.Unit.Name) {
 				return nil, nil // the Unit was finalized meanwhile, so no run would remove the record
 			}

@@ -18,6 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -128,8 +129,8 @@ func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 	}
 	j.unrecordedOutputs = j.unrecordedOutputs || c.UnrecordedOutputs
 	refs := j.Scope.Refs
-	_, err := j.Environments.Store.Publisher.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
-		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := j.Environments.Queue.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
+		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]push.Change, error) {
 			previous, err := j.previousAttempt(current)
 			if err != nil {
 				return nil, err

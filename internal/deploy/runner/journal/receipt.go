@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -50,16 +51,16 @@ type Replacement struct {
 // Publish commits the Unit's Receipt and Artifacts and ends its attempt. release is the release of the lease, or nil. It is sent in the
 // same push if possible.
 func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controller *document.Node, may Replacement,
-	release *gitstate.Extra) (Published, error) {
+	release *push.Extra) (Published, error) {
 	refs := j.Scope.Refs
 	var out receiptCommit
-	result, err := j.Environments.Store.Publisher.UpdateWith(ctx, refs.Observed, []string{refs.Desired}, release,
-		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
+	result, err := j.Environments.Queue.UpdateWith(ctx, refs.Observed, []string{refs.Desired}, release,
+		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) (_ []push.Change, err error) {
 			out, err = j.receiptCommit(current, heads[refs.Desired], evidence, controller, may, release != nil)
 			if err != nil || len(out.change.Edits) == 0 {
 				return nil, err
 			}
-			return []gitstate.Change{out.change}, nil
+			return []push.Change{out.change}, nil
 		})
 	if err != nil {
 		return Published{}, err
@@ -79,7 +80,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 
 // Carry returns the path of a Receipt for which no driver ran, and the change that Publish would commit on the given heads of the observed
 // and the desired branch. It publishes nothing.
-func (j *Journal) Carry(current, desired *gitstate.Snapshot, last driver.Result, controller *document.Node) (string, gitstate.Change, error) {
+func (j *Journal) Carry(current, desired *gitstate.Snapshot, last driver.Result, controller *document.Node) (string, push.Change, error) {
 	out, err := j.receiptCommit(current, desired, last, controller, Replacement{}, false)
 	return out.Path, out.change, err
 }
@@ -87,7 +88,7 @@ func (j *Journal) Carry(current, desired *gitstate.Snapshot, last driver.Result,
 // A receiptCommit is the change that records a result. It has no edits if the branch records that result already.
 type receiptCommit struct {
 	Published
-	change gitstate.Change
+	change push.Change
 	// replacedFields are those in which the result differs from the recorded one of the same document.
 	replacedFields []string
 }
@@ -113,7 +114,7 @@ func (j *Journal) receiptCommit(current, desired *gitstate.Snapshot, evidence dr
 	if err != nil {
 		return out, fmt.Errorf("Unit %s: the driver's result is not valid: %w", j.Unit.Name, err)
 	}
-	out.change = gitstate.Change{Message: fmt.Sprintf("Observe %s at %s", j.Unit.Name, revision), SharedSubject: "Observe %d Units"}
+	out.change = push.Change{Message: fmt.Sprintf("Observe %s at %s", j.Unit.Name, revision), SharedSubject: "Observe %d Units"}
 	ended, err := j.endAttempt(current, existing, superseded)
 	if err != nil {
 		return out, err

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 )
 
 // The limits of an attempt record.
@@ -81,7 +82,7 @@ func (j *Journal) seriesAfter(previous *records.Attempt) string {
 
 // startChange returns the commit that precedes the driver's changes. There is none if the early record covers them.
 func (j *Journal) startChange(current *gitstate.Snapshot, previous *records.Attempt, inventory []string,
-	moves moved.Step) ([]gitstate.Change, error) {
+	moves moved.Step) ([]push.Change, error) {
 	a := j.record(previous, records.AttemptStarted)
 	a.Inventory = lists.Union(a.Inventory, inventory)
 	size := 0
@@ -121,16 +122,16 @@ func (j *Journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Ed
 }
 
 // writeAttempt returns the commit that writes an attempt record and makes the edits in more. verb starts its message.
-func (j *Journal) writeAttempt(a *records.Attempt, verb string, more ...gitstate.Edit) ([]gitstate.Change, error) {
+func (j *Journal) writeAttempt(a *records.Attempt, verb string, more ...gitstate.Edit) ([]push.Change, error) {
 	data, err := a.Encode()
 	if err != nil {
 		return nil, err
 	}
-	return []gitstate.Change{j.attemptChange(verb, append(more, gitstate.Edit{Path: records.AttemptPath(j.Unit.Name), Content: data})...)}, nil
+	return []push.Change{j.attemptChange(verb, append(more, gitstate.Edit{Path: records.AttemptPath(j.Unit.Name), Content: data})...)}, nil
 }
 
-func (j *Journal) attemptChange(verb string, edits ...gitstate.Edit) gitstate.Change {
-	return gitstate.Change{
+func (j *Journal) attemptChange(verb string, edits ...gitstate.Edit) push.Change {
+	return push.Change{
 		Message:       fmt.Sprintf("%s %s of %s at %s", verb, j.Operation, j.Unit.Name, j.Revision),
 		SharedSubject: "Record attempts of %d Units",
 		Edits:         edits,

@@ -1,4 +1,4 @@
-package gitstate_test
+package push_test
 
 import (
 	"errors"
@@ -8,6 +8,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 func TestExtraNeverBlocksItsUpdate(t *testing.T) {
@@ -29,27 +31,27 @@ func TestExtraNeverBlocksItsUpdate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			remote := gittest.Bare(t)
-			s := open(t, gitstate.Options{RemoteURL: remote})
-			publish(t, s, "b", "first", map[string]string{"f": "1"})
-			publish(t, s, "side", "first", map[string]string{"f": "1"})
+			s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+			storetest.Publish(t, s, "b", "first", map[string]string{"f": "1"})
+			storetest.Publish(t, s, "side", "first", map[string]string{"f": "1"})
 			if test.hook != "" {
-				hook(t, remote, "pre-receive", test.hook)
+				storetest.Hook(t, remote, "pre-receive", test.hook)
 			}
 			if test.locked {
 				if err := os.WriteFile(filepath.Join(remote, "refs/heads/side.lock"), nil, 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
-			second := func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-				return put("second", map[string]string{"f": "2"})(current)
+			second := func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]push.Change, error) {
+				return storetest.Put("second", map[string]string{"f": "2"})(current)
 			}
-			extra := &gitstate.Extra{Ref: "side", Build: second}
+			extra := &push.Extra{Ref: "side", Build: second}
 			if test.invalid {
-				extra.Build = func(*gitstate.Snapshot, map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+				extra.Build = func(*gitstate.Snapshot, map[string]*gitstate.Snapshot) ([]push.Change, error) {
 					return nil, errors.New("unreadable")
 				}
 			}
-			if _, err := s.Publisher.UpdateWith(t.Context(), "b", nil, extra, second); err != nil {
+			if _, err := s.Queue.UpdateWith(t.Context(), "b", nil, extra, second); err != nil {
 				t.Fatal(err)
 			}
 			update, side := gittest.Run(t, remote, "show", "b:f"), gittest.Run(t, remote, "show", "side:f")
@@ -63,14 +65,14 @@ func TestExtraNeverBlocksItsUpdate(t *testing.T) {
 func TestExtraIsNotPublishedWithoutItsUpdate(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	publish(t, s, "b", "first", map[string]string{"f": "1"})
-	hook(t, remote, "update", `test "$1" != refs/heads/b`)
-	second := func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-		return put("second", map[string]string{"f": "2"})(current)
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	storetest.Publish(t, s, "b", "first", map[string]string{"f": "1"})
+	storetest.Hook(t, remote, "update", `test "$1" != refs/heads/b`)
+	second := func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]push.Change, error) {
+		return storetest.Put("second", map[string]string{"f": "2"})(current)
 	}
-	extra := &gitstate.Extra{Ref: "side", Build: second}
-	_, err := s.Publisher.UpdateWith(t.Context(), "b", nil, extra, second)
+	extra := &push.Extra{Ref: "side", Build: second}
+	_, err := s.Queue.UpdateWith(t.Context(), "b", nil, extra, second)
 	if side := gittest.Run(t, remote, "branch", "--list", "side"); err == nil || extra.Published() || side != "" {
 		t.Errorf("want a refusal and no branch, got %v and %q", err, side)
 	}

@@ -1,20 +1,22 @@
-package gitstate
+package push
 
 import (
 	"cmp"
 	"fmt"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
 // A round builds the chain of commits on one branch for one push attempt. The updates of a batch are added in order, and each normally
 // gets its own commits on top of those before it. On a large branch, several updates share one commit instead; see separateFiles.
 type round struct {
-	committer *Committer
-	heads     map[string]*Snapshot // the heads of all branches that the updates read
-	cached    bool                 // heads were taken from the cache, and may be outdated
-	base      *Snapshot            // the branch before the round
-	head      *Snapshot            // the branch with the commits so far
-	open      []*update            // the updates that were added without error, and wait for the push
+	committer *gitstate.Committer
+	heads     map[string]*gitstate.Snapshot // the heads of all branches that the updates read
+	cached    bool                          // heads were taken from the cache, and may be outdated
+	base      *gitstate.Snapshot            // the branch before the round
+	head      *gitstate.Snapshot            // the branch with the commits so far
+	open      []*update                     // the updates that were added without error, and wait for the push
 
 	sharing bool         // changes that allow it are combined into one commit
 	shared  sharedCommit // the changes that wait for that commit
@@ -26,16 +28,16 @@ type round struct {
 const separateFiles = 4096
 
 // newRound starts a round for a number of updates on the branch ref, which may be missing from heads.
-func newRound(committer *Committer, heads map[string]*Snapshot, ref string, updates int) *round {
-	base := cmp.Or(heads[ref], EmptySnapshot())
-	sharing := updates > 1 && base.root.count() >= separateFiles/updates
+func newRound(committer *gitstate.Committer, heads map[string]*gitstate.Snapshot, ref string, updates int) *round {
+	base := cmp.Or(heads[ref], gitstate.EmptySnapshot())
+	sharing := updates > 1 && base.FileCount() >= separateFiles/updates
 	return &round{committer: committer, heads: heads, base: base, head: base, sharing: sharing}
 }
 
 // add commits one update's changes, or keeps them for the shared commit. An update that fails is finished with its error, and the round
 // continues. The only error that add returns is errNeedFetch.
 func (r *round) add(u *update) error {
-	u.result = UpdateResult{}
+	u.result = Result{}
 	changes, err := r.build(u)
 	if err != nil {
 		return r.conclude(u, err)
@@ -98,7 +100,7 @@ func (r *round) build(u *update) ([]Change, error) {
 
 // commit commits a change unless it is empty, and adds the commit to the results of the updates that made the change.
 func (r *round) commit(change Change, updates ...*update) error {
-	if r.head.revision == "" && len(change.Edits) == 0 {
+	if r.head.Revision() == "" && len(change.Edits) == 0 {
 		return nil
 	}
 	t, err := r.committer.BuildTree(r.head, change.Edits)
@@ -109,8 +111,8 @@ func (r *round) commit(change Change, updates ...*update) error {
 		return nil
 	}
 	var parents []string
-	if r.head.revision != "" {
-		parents = []string{r.head.revision}
+	if r.head.Revision() != "" {
+		parents = []string{r.head.Revision()}
 	}
 	head, err := r.committer.Commit(updates[0].ctx, t, parents, change.Message)
 	if err != nil {
@@ -118,7 +120,7 @@ func (r *round) commit(change Change, updates ...*update) error {
 	}
 	r.head = head
 	for _, u := range updates {
-		u.result.Commits = append(u.result.Commits, head.revision)
+		u.result.Commits = append(u.result.Commits, head.Revision())
 	}
 	return nil
 }
@@ -156,6 +158,11 @@ func (r *round) addSeparately(updates []*update) error {
 		}
 	}
 	return nil
+}
+
+// move returns the update of the branch ref that publishes the round's commits.
+func (r *round) move(ref string) gitstate.RefUpdate {
+	return gitstate.RefUpdate{Ref: ref, New: r.head.Revision(), Expected: r.base.Revision()}
 }
 
 // replaceLastCommit replaces the round's head in the results of its updates with an equivalent commit of another run.
@@ -216,7 +223,7 @@ func (s *sharedCommit) combined() Change {
 	if len(s.changes) == 1 {
 		return s.changes[0]
 	}
-	var edits []Edit
+	var edits []gitstate.Edit
 	var messages []string
 	for _, change := range s.changes {
 		edits = append(edits, change.Edits...)

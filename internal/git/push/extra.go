@@ -1,10 +1,11 @@
-package gitstate
+package push
 
 import (
 	"context"
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -15,9 +16,9 @@ import (
 // not support atomic pushes or refuses it, if Build fails, or if other runs compete for the branches.
 type Extra struct {
 	Ref string
-	// Others and Build are as for [Publisher.UpdateReading].
+	// Others and Build are as for [Queue.UpdateReading].
 	Others []string
-	Build  func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error)
+	Build  BuildFunc
 
 	published bool
 }
@@ -27,9 +28,8 @@ type Extra struct {
 func (e *Extra) Published() bool { return e != nil && e.published }
 
 // UpdateWith is UpdateReading with an Extra, which may be nil.
-func (p *Publisher) UpdateWith(ctx context.Context, ref string, others []string, extra *Extra,
-	build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error)) (UpdateResult, error) {
-	return p.update(ref, &update{ctx: ctx, others: others, extra: extra, build: build, done: make(chan struct{})})
+func (q *Queue) UpdateWith(ctx context.Context, ref string, others []string, extra *Extra, build BuildFunc) (Result, error) {
+	return q.update(ref, &update{ctx: ctx, others: others, extra: extra, build: build, done: make(chan struct{})})
 }
 
 // extraAttempts is the number of attempts in which a push includes extras. Later attempts omit them, because a server's refusal
@@ -37,22 +37,22 @@ func (p *Publisher) UpdateWith(ctx context.Context, ref string, others []string,
 const extraAttempts = 4
 
 // tryWithExtras makes one attempt, and repeats it without the extras if they may have caused a refusal.
-func (p *Publisher) tryWithExtras(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
-	if attempt > extraAttempts || p.withoutExtras.Load() || !p.remote.conn.Atomic() {
+func (q *Queue) tryWithExtras(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
+	if attempt > extraAttempts || q.withoutExtras.Load() || !q.publisher.Atomic() {
 		dropExtras(updates)
 	}
-	unlock, err := p.lockBranches(ctx, append(extraRefs(updates), ref))
+	unlock, err := q.lockBranches(ctx, append(extraRefs(updates), ref))
 	if err != nil {
 		return updates, fmt.Errorf("publish %s: %w", ref, err)
 	}
 	defer unlock()
-	updates, err = p.tryBatch(ctx, ref, updates, attempt)
+	updates, err = q.tryBatch(ctx, ref, updates, attempt)
 	if !mayBeCausedByExtras(err) || ctx.Err() != nil || len(extraRefs(updates)) == 0 {
 		return updates, err
 	}
-	p.withoutExtras.Store(true)
+	q.withoutExtras.Store(true)
 	dropExtras(updates)
-	return p.tryBatch(ctx, ref, updates, attempt)
+	return q.tryBatch(ctx, ref, updates, attempt)
 }
 
 // mayBeCausedByExtras reports whether an error is permanent and not about the credentials.
@@ -82,18 +82,18 @@ func extraRefs(updates []*update) (refs []string) {
 
 // lockBranches locks the branches of a push, so that two queues of this process do not race for one branch. It locks them in
 // sorted order to prevent deadlocks.
-func (p *Publisher) lockBranches(ctx context.Context, refs []string) (unlock func(), err error) {
-	var held []*queue
+func (q *Queue) lockBranches(ctx context.Context, refs []string) (unlock func(), err error) {
+	var held []*branchQueue
 	unlock = func() {
-		for _, q := range held {
-			<-q.pushing
+		for _, branch := range held {
+			<-branch.pushing
 		}
 	}
 	for _, ref := range slices.Compact(slices.Sorted(slices.Values(refs))) {
-		q := p.queue(ref)
+		branch := q.branch(ref)
 		select {
-		case q.pushing <- struct{}{}:
-			held = append(held, q)
+		case branch.pushing <- struct{}{}:
+			held = append(held, branch)
 		case <-ctx.Done():
 			unlock()
 			return nil, ctx.Err()
@@ -104,9 +104,11 @@ func (p *Publisher) lockBranches(ctx context.Context, refs []string) (unlock fun
 
 // commitExtras commits the extras of those updates that made commits. It returns the branch updates to push, and the extras that
 // they contain.
-func (p *Publisher) commitExtras(updates []*update, heads map[string]*Snapshot) (moves []RefUpdate, included []*Extra, err error) {
+func (q *Queue) commitExtras(
+	updates []*update, heads map[string]*gitstate.Snapshot,
+) (moves []gitstate.RefUpdate, included []*Extra, err error) {
 	for _, ref := range extraRefs(updates) {
-		r := newRound(p.committer, heads, ref, len(updates))
+		r := newRound(q.committer, heads, ref, len(updates))
 		for _, u := range updates {
 			if u.extra == nil || u.extra.Ref != ref || len(u.result.Commits) == 0 {
 				continue
@@ -119,7 +121,7 @@ func (p *Publisher) commitExtras(updates []*update, heads map[string]*Snapshot) 
 			return nil, nil, err
 		}
 		if r.head != r.base {
-			moves = append(moves, RefUpdate{Ref: ref, New: r.head.Revision(), Expected: r.base.Revision()})
+			moves = append(moves, r.move(ref))
 		}
 		for _, u := range r.open {
 			if len(u.result.Commits) > 0 {

@@ -1,4 +1,4 @@
-package gitstate_test
+package push_test
 
 import (
 	"fmt"
@@ -9,6 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 func TestUrgentUpdateTakesAlongOnlyFullBatches(t *testing.T) {
@@ -23,25 +25,26 @@ func TestUrgentUpdateTakesAlongOnlyFullBatches(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Retry: gitstate.Retry{Gather: 24 * time.Hour}})
+			s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+			s.Queue = push.NewQueue(s.Store, 24*time.Hour)
 			files := map[string]string{}
 			for i := range test.files {
 				files[fmt.Sprint("units/", i)] = ""
 			}
-			publish(t, s, "b", "first", files)
-			gitstate.TookLong(s, "b")
-			s.Publisher.SetBatching("b", true)
+			storetest.Publish(t, s, "b", "first", files)
+			push.TookLong(s.Queue, "b")
+			s.Queue.SetBatching("b", true)
 			var group sync.WaitGroup
 			for i := range test.gathered {
 				group.Go(func() {
-					if _, err := s.Publisher.Update(t.Context(), "b", put("m", map[string]string{fmt.Sprint("new/", i): ""})); err != nil {
+					if _, err := s.Queue.Update(t.Context(), "b", storetest.Put("m", map[string]string{fmt.Sprint("new/", i): ""})); err != nil {
 						t.Error(err)
 					}
 				})
 			}
-			hosttest.Await(t, "the queued updates", func() bool { return gitstate.Waiting(s, "b") >= test.gathered })
-			r, err := s.Publisher.UpdateNow(t.Context(), "b", nil, func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-				return put("m", map[string]string{"urgent": ""})(current)
+			hosttest.Await(t, "the queued updates", func() bool { return push.Waiting(s.Queue, "b") >= test.gathered })
+			r, err := s.Queue.UpdateNow(t.Context(), "b", nil, func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]push.Change, error) {
+				return storetest.Put("m", map[string]string{"urgent": ""})(current)
 			})
 			group.Wait() // what was left behind follows without another call
 			if err != nil {
@@ -50,7 +53,7 @@ func TestUrgentUpdateTakesAlongOnlyFullBatches(t *testing.T) {
 			if taken := len(r.After.Files("new")) > 0; taken != test.taken {
 				t.Errorf("taken along: want %t, got %t", test.taken, taken)
 			}
-			if got := len(fetch(t, s, "b").Files("new")); got != test.gathered {
+			if got := len(storetest.Fetch(t, s, "b").Files("new")); got != test.gathered {
 				t.Errorf("want %d updates published in the end, got %d", test.gathered, got)
 			}
 		})

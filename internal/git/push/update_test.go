@@ -1,4 +1,4 @@
-package gitstate_test
+package push_test
 
 import (
 	"context"
@@ -17,22 +17,24 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 func TestUpdateChainsChangesInOnePush(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	hook(t, remote, "post-receive", "cat >> pushes")
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	r, err := s.Publisher.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	storetest.Hook(t, remote, "post-receive", "cat >> pushes")
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	r, err := s.Queue.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]push.Change, error) {
 		if current.Revision() != "" {
 			t.Errorf("current = %s, want the empty snapshot", current.Revision())
 		}
-		return []gitstate.Change{
-			{Message: "one", Edits: edits(map[string]string{"a": "1"})},
-			{Message: "same again", Edits: edits(map[string]string{"a": "1"})},
-			{Message: "two", Edits: edits(map[string]string{"b": "2"})},
+		return []push.Change{
+			{Message: "one", Edits: storetest.Edits(map[string]string{"a": "1"})},
+			{Message: "same again", Edits: storetest.Edits(map[string]string{"a": "1"})},
+			{Message: "two", Edits: storetest.Edits(map[string]string{"b": "2"})},
 		}, nil
 	})
 	if err != nil {
@@ -44,7 +46,7 @@ func TestUpdateChainsChangesInOnePush(t *testing.T) {
 	if len(r.Commits) != 2 || r.After.Revision() != r.Commits[1] || r.Before.Revision() != "" || r.Attempts != 1 {
 		t.Errorf("result = %+v", r)
 	}
-	if diff := cmp.Diff(map[string]string{"a": "1", "b": "2"}, contents(t, r.After)); diff != "" {
+	if diff := cmp.Diff(map[string]string{"a": "1", "b": "2"}, storetest.Contents(t, r.After)); diff != "" {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
 	pushes, err := os.ReadFile(filepath.Join(remote, "pushes"))
@@ -56,18 +58,18 @@ func TestUpdateChainsChangesInOnePush(t *testing.T) {
 func TestUpdateWithNothingToDo(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	for name, build := range map[string]func(*gitstate.Snapshot) ([]gitstate.Change, error){
-		"no changes": func(*gitstate.Snapshot) ([]gitstate.Change, error) { return nil, nil },
-		"no edits":   put("m", nil),
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	for name, build := range map[string]func(*gitstate.Snapshot) ([]push.Change, error){
+		"no changes": func(*gitstate.Snapshot) ([]push.Change, error) { return nil, nil },
+		"no edits":   storetest.Put("m", nil),
 	} {
-		r, err := s.Publisher.Update(t.Context(), "absent", build)
+		r, err := s.Queue.Update(t.Context(), "absent", build)
 		if err != nil || r.Before != r.After || len(r.Commits) != 0 || r.Attempts != 0 {
 			t.Errorf("%s: Update = %+v, %v", name, r, err)
 		}
 	}
-	first := publish(t, s, "b", "m", map[string]string{"f": "1"}).After
-	r := publish(t, s, "b", "again", map[string]string{"f": "1"})
+	first := storetest.Publish(t, s, "b", "m", map[string]string{"f": "1"}).After
+	r := storetest.Publish(t, s, "b", "again", map[string]string{"f": "1"})
 	if r.After.Revision() != first.Revision() || len(r.Commits) != 0 {
 		t.Errorf("equal content made %v", r.Commits)
 	}
@@ -80,20 +82,20 @@ func TestUpdateWithNothingToDo(t *testing.T) {
 func TestUpdateBuildsAnewAfterLostRace(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote, Retry: gitstate.Retry{Window: time.Nanosecond}})
-	other := open(t, gitstate.Options{RemoteURL: remote})
-	publish(t, s, "b", "m", map[string]string{"f": "0"})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote, Retry: gitstate.Retry{Window: time.Nanosecond}})
+	other := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	storetest.Publish(t, s, "b", "m", map[string]string{"f": "0"})
 	var seen []string
-	r, err := s.Publisher.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	r, err := s.Queue.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]push.Change, error) {
 		data, err := current.ReadFile("f")
 		if err != nil {
 			return nil, err
 		}
 		seen = append(seen, string(data))
 		if len(seen) <= 3 { // somebody else is faster three times
-			publish(t, other, "b", "theirs", map[string]string{"f": fmt.Sprint(len(seen))})
+			storetest.Publish(t, other, "b", "theirs", map[string]string{"f": fmt.Sprint(len(seen))})
 		}
-		return []gitstate.Change{{Message: "ours", Edits: edits(map[string]string{"seen": string(data)})}}, nil
+		return []push.Change{{Message: "ours", Edits: storetest.Edits(map[string]string{"seen": string(data)})}}, nil
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -101,7 +103,7 @@ func TestUpdateBuildsAnewAfterLostRace(t *testing.T) {
 	if diff := cmp.Diff([]string{"0", "1", "2", "3"}, seen); diff != "" {
 		t.Errorf("builds saw (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(map[string]string{"f": "3", "seen": "3"}, contents(t, r.After)); diff != "" || r.Attempts != 4 {
+	if diff := cmp.Diff(map[string]string{"f": "3", "seen": "3"}, storetest.Contents(t, r.After)); diff != "" || r.Attempts != 4 {
 		t.Errorf("attempts %d, files (-want +got):\n%s", r.Attempts, diff)
 	}
 }
@@ -109,13 +111,13 @@ func TestUpdateBuildsAnewAfterLostRace(t *testing.T) {
 func TestUpdateGivesUp(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote, Retry: gitstate.Retry{Races: 3}})
-	other := open(t, gitstate.Options{RemoteURL: remote})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote, Retry: gitstate.Retry{Races: 3}})
+	other := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	builds := 0
-	_, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := s.Queue.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]push.Change, error) {
 		builds++
-		publish(t, other, "b", "theirs", map[string]string{"f": fmt.Sprint(builds)})
-		return []gitstate.Change{{Message: "ours", Edits: edits(map[string]string{"g": "1"})}}, nil
+		storetest.Publish(t, other, "b", "theirs", map[string]string{"f": fmt.Sprint(builds)})
+		return []push.Change{{Message: "ours", Edits: storetest.Edits(map[string]string{"g": "1"})}}, nil
 	})
 	var refusal *transport.PushError
 	if !errors.As(err, &refusal) || refusal.Kind != transport.Moved || builds != 3 {
@@ -125,9 +127,9 @@ func TestUpdateGivesUp(t *testing.T) {
 
 func TestUpdateReturnsBuildError(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	want := errors.New("no")
-	if _, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+	if _, err := s.Queue.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]push.Change, error) {
 		return nil, want
 	}); !errors.Is(err, want) {
 		t.Errorf("error = %v, want %v", err, want)
@@ -138,16 +140,16 @@ func TestUpdateReturnsBuildError(t *testing.T) {
 func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	hook(t, remote, "post-receive", "cat >> pushes")
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	storetest.Hook(t, remote, "post-receive", "cat >> pushes")
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
 	started, proceed := make(chan struct{}), make(chan struct{})
 	var once sync.Once
 	var first, others sync.WaitGroup
 	first.Go(func() {
-		_, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+		_, err := s.Queue.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]push.Change, error) {
 			once.Do(func() { close(started) })
 			<-proceed
-			return []gitstate.Change{{Message: "first", Edits: edits(map[string]string{"first": "1"})}}, nil
+			return []push.Change{{Message: "first", Edits: storetest.Edits(map[string]string{"first": "1"})}}, nil
 		})
 		if err != nil {
 			t.Error(err)
@@ -155,18 +157,18 @@ func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 	})
 	<-started
 	want := map[string]string{"first": "1"}
-	results := make([]gitstate.UpdateResult, 20)
+	results := make([]push.Result, 20)
 	for i := range results {
 		path := fmt.Sprintf("u%d", i)
 		if i != 7 {
 			want[path] = "x"
 		}
 		others.Go(func() {
-			r, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+			r, err := s.Queue.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]push.Change, error) {
 				if i == 7 {
 					return nil, errors.New("seven")
 				}
-				return []gitstate.Change{{Message: path, Edits: edits(map[string]string{path: "x"})}}, nil
+				return []push.Change{{Message: path, Edits: storetest.Edits(map[string]string{path: "x"})}}, nil
 			})
 			results[i] = r
 			if i == 7 != (err != nil) {
@@ -176,14 +178,14 @@ func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 	}
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := s.Publisher.Update(cancelled, "b", put("no", map[string]string{"no": ""})); !errors.Is(err, context.Canceled) {
+	if _, err := s.Queue.Update(cancelled, "b", storetest.Put("no", map[string]string{"no": ""})); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled update: %v", err)
 	}
-	hosttest.Await(t, "the queued updates", func() bool { return gitstate.Waiting(s, "b") >= len(results) })
+	hosttest.Await(t, "the queued updates", func() bool { return push.Waiting(s.Queue, "b") >= len(results) })
 	close(proceed)
 	first.Wait()
 	others.Wait()
-	if diff := cmp.Diff(want, contents(t, fetch(t, s, "b"))); diff != "" {
+	if diff := cmp.Diff(want, storetest.Contents(t, storetest.Fetch(t, s, "b"))); diff != "" {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
 	for i, r := range results {
@@ -203,29 +205,30 @@ func TestUpdatesOfOneStoreArePublishedTogether(t *testing.T) {
 // While updates are gathered they wait for others, and go out together as soon as somebody wants them.
 func TestGather(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Retry: gitstate.Retry{Gather: time.Minute}})
-	publish(t, s, "b", "first", map[string]string{"f": ""})
-	gitstate.TookLong(s, "b")
-	s.Publisher.SetBatching("b", true)
-	results := make([]gitstate.UpdateResult, 5)
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	s.Queue = push.NewQueue(s.Store, time.Minute)
+	storetest.Publish(t, s, "b", "first", map[string]string{"f": ""})
+	push.TookLong(s.Queue, "b")
+	s.Queue.SetBatching("b", true)
+	results := make([]push.Result, 5)
 	var group sync.WaitGroup
 	for i := range results {
 		group.Go(func() {
 			var err error
-			if results[i], err = s.Publisher.Update(t.Context(), "b", put("m", map[string]string{fmt.Sprint(i): ""})); err != nil {
+			if results[i], err = s.Queue.Update(t.Context(), "b", storetest.Put("m", map[string]string{fmt.Sprint(i): ""})); err != nil {
 				t.Error(err)
 			}
 		})
 	}
-	hosttest.Await(t, "the queued updates", func() bool { return gitstate.Waiting(s, "b") >= len(results) })
-	s.Publisher.SetBatching("b", false)
+	hosttest.Await(t, "the queued updates", func() bool { return push.Waiting(s.Queue, "b") >= len(results) })
+	s.Queue.SetBatching("b", false)
 	group.Wait()
 	for _, r := range results {
 		if r.After != results[0].After || len(r.Commits) != 1 {
 			t.Errorf("want one push for all, got the heads %s and %s", results[0].After.Revision(), r.After.Revision())
 		}
 	}
-	publish(t, s, "b", "last", map[string]string{"g": ""}) // waits for nobody any more
+	storetest.Publish(t, s, "b", "last", map[string]string{"g": ""}) // waits for nobody any more
 }
 
 // A publication on heads that the store knows costs one session; when it turns out that there is nothing to do, or that it
@@ -233,12 +236,12 @@ func TestGather(t *testing.T) {
 func TestUpdateOnKnownHeads(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s, other := open(t, gitstate.Options{RemoteURL: remote}), open(t, gitstate.Options{RemoteURL: remote})
-	publish(t, s, "b", "m", map[string]string{"f": "0"})
-	publish(t, s, "side", "m", map[string]string{"f": "0"})
-	publish(t, other, "b", "theirs", map[string]string{"f": "1"})
+	s, other := storetest.Open(t, gitstate.Options{RemoteURL: remote}), storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	storetest.Publish(t, s, "b", "m", map[string]string{"f": "0"})
+	storetest.Publish(t, s, "side", "m", map[string]string{"f": "0"})
+	storetest.Publish(t, other, "b", "theirs", map[string]string{"f": "1"})
 	refuse := errors.New("f is 1")
-	_, err := s.Publisher.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+	_, err := s.Queue.Update(t.Context(), "b", func(current *gitstate.Snapshot) ([]push.Change, error) {
 		if data, err := current.ReadFile("f"); err != nil || string(data) != "1" {
 			return nil, err // nothing to do, as far as the old head goes
 		}
@@ -247,20 +250,20 @@ func TestUpdateOnKnownHeads(t *testing.T) {
 	if !errors.Is(err, refuse) {
 		t.Errorf("error = %v, want %v", err, refuse)
 	}
-	fetch(t, s, "side")
-	publish(t, other, "side", "theirs", map[string]string{"f": "2"})
+	storetest.Fetch(t, s, "side")
+	storetest.Publish(t, other, "side", "theirs", map[string]string{"f": "2"})
 	var seen []string
-	if _, err := s.Publisher.UpdateReading(t.Context(), "b", []string{"side"}, func(_ *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+	if _, err := s.Queue.UpdateReading(t.Context(), "b", []string{"side"}, func(_ *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]push.Change, error) {
 		data, err := heads["side"].ReadFile("f")
 		seen = append(seen, string(data))
-		return []gitstate.Change{{Message: "ours", Edits: edits(map[string]string{"g": string(data)})}}, err
+		return []push.Change{{Message: "ours", Edits: storetest.Edits(map[string]string{"g": string(data)})}}, err
 	}); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff([]string{"0", "2"}, seen); diff != "" {
 		t.Errorf("builds saw beside (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(map[string]string{"f": "1", "g": "2"}, contents(t, fetch(t, other, "b"))); diff != "" {
+	if diff := cmp.Diff(map[string]string{"f": "1", "g": "2"}, storetest.Contents(t, storetest.Fetch(t, other, "b"))); diff != "" {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
 }
@@ -269,20 +272,20 @@ func TestUpdateOnKnownHeads(t *testing.T) {
 // does not disturb the others.
 func TestChangesShareACommitInLargeTrees(t *testing.T) {
 	t.Parallel()
-	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
+	s := storetest.Open(t, gitstate.Options{RemoteURL: gittest.Bare(t)})
 	many := map[string]string{}
 	for i := range 3000 {
 		many[fmt.Sprintf("f%04d", i)] = "0"
 	}
-	publish(t, s, "b", "m", many)
+	storetest.Publish(t, s, "b", "m", many)
 	started, proceed := make(chan struct{}), make(chan struct{})
 	var once sync.Once
 	var all sync.WaitGroup
-	update := func(message, together string, files map[string]string, fault error) *gitstate.UpdateResult {
-		out := &gitstate.UpdateResult{}
+	update := func(message, together string, files map[string]string, fault error) *push.Result {
+		out := &push.Result{}
 		all.Go(func() {
-			r, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-				return []gitstate.Change{{Message: message, SharedSubject: together, Edits: edits(files)}}, fault
+			r, err := s.Queue.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]push.Change, error) {
+				return []push.Change{{Message: message, SharedSubject: together, Edits: storetest.Edits(files)}}, fault
 			})
 			if !errors.Is(err, fault) {
 				t.Errorf("%s: %v", message, err)
@@ -292,7 +295,7 @@ func TestChangesShareACommitInLargeTrees(t *testing.T) {
 		return out
 	}
 	all.Go(func() {
-		if _, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
+		if _, err := s.Queue.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]push.Change, error) {
 			once.Do(func() { close(started) })
 			<-proceed
 			return nil, nil
@@ -305,13 +308,13 @@ func TestChangesShareACommitInLargeTrees(t *testing.T) {
 	b := update("Set b", "Set %d", map[string]string{"d/b": "1"}, nil)
 	c := update("Set c", "", map[string]string{"c": "1"}, nil)
 	update("Set e", "Set %d", map[string]string{"e": "1"}, errors.New("no"))
-	hosttest.Await(t, "the queued updates", func() bool { return gitstate.Waiting(s, "b") >= 4 })
+	hosttest.Await(t, "the queued updates", func() bool { return push.Waiting(s.Queue, "b") >= 4 })
 	close(proceed)
 	all.Wait()
 	if len(a.Commits) != 1 || len(b.Commits) != 1 || len(c.Commits) != 1 || c.Commits[0] == a.Commits[0] {
 		t.Fatalf("commits %v, %v, %v", a.Commits, b.Commits, c.Commits)
 	}
-	head := fetch(t, s, "b")
+	head := storetest.Fetch(t, s, "b")
 	for path, want := range map[string]string{"a": "1", "d/b": "1", "c": "1", "f0000": "0"} {
 		if data, err := head.ReadFile(path); err != nil || string(data) != want {
 			t.Errorf("%s = %q, %v", path, data, err)

@@ -1,4 +1,4 @@
-package gitstate
+package push
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -22,33 +23,35 @@ type batch struct {
 // The first attempt builds on the cached heads, those that this run last fetched or pushed. The push fails if they are outdated, so a
 // publication without competition needs no fetch. An update that fails or changes nothing has no push that would detect outdated heads.
 // In that case the attempt is repeated on freshly fetched heads.
-func (p *Publisher) tryBatch(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
+func (q *Queue) tryBatch(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
 	b := &batch{ref: ref, refs: branchesOf(ref, updates), updates: updates, attempt: attempt}
-	var cachedHeads map[string]*Snapshot
+	var cachedHeads map[string]*gitstate.Snapshot
 	var cached bool
-	if attempt == 1 {
-		cachedHeads, cached = p.remote.cached(ref, b.refs)
+	if attempt == 1 && !q.branch(ref).contended.Load() {
+		var err error
+		cachedHeads, err = q.remote.LastSeen(b.refs...)
+		cached = err == nil
 	}
 	var lostRace error // the error of a push on cached heads, if a branch had moved
 	if cached {
-		err := p.publishOn(ctx, b, cachedHeads, true)
+		err := q.publishOn(ctx, b, cachedHeads, true)
 		if transport.KindOf(err) == transport.Moved {
 			lostRace = err
 		} else if !errors.Is(err, errNeedFetch) {
 			return unfinished(updates), err
 		}
 	}
-	heads, err := p.remote.Fetch(ctx, b.refs...)
+	heads, err := q.remote.Fetch(ctx, b.refs...)
 	if err != nil {
 		return updates, err
 	}
 	// If ref itself has moved, another run competes for it, and the caller retries after a delay. If only another branch has moved, the
 	// batch is built again at once.
-	if lostRace != nil && heads[ref].revisionOrNone() != cachedHeads[ref].revisionOrNone() {
-		p.remote.markContended(ref)
+	if lostRace != nil && heads[ref].RevisionOrNone() != cachedHeads[ref].RevisionOrNone() {
+		q.branch(ref).contended.Store(true)
 		return updates, lostRace
 	}
-	err = p.publishOn(ctx, b, heads, false)
+	err = q.publishOn(ctx, b, heads, false)
 	return unfinished(updates), err
 }
 
@@ -75,8 +78,8 @@ var errNeedFetch = errors.New("the heads have to be read")
 
 // publishOn commits the batch on top of heads, pushes the commits and finishes the updates. If the heads are cached, the push
 // verifies all of them, and no update finishes without a push.
-func (p *Publisher) publishOn(ctx context.Context, b *batch, heads map[string]*Snapshot, cached bool) error {
-	r := newRound(p.committer, heads, b.ref, len(b.updates))
+func (q *Queue) publishOn(ctx context.Context, b *batch, heads map[string]*gitstate.Snapshot, cached bool) error {
+	r := newRound(q.committer, heads, b.ref, len(b.updates))
 	r.cached = cached
 	for _, u := range b.updates {
 		if err := r.add(u); err != nil {
@@ -91,13 +94,13 @@ func (p *Publisher) publishOn(ctx context.Context, b *batch, heads map[string]*S
 	}
 	after := r.head
 	if r.head != r.base {
-		revision, err := p.pushRound(ctx, b, r)
+		revision, err := q.pushRound(ctx, b, r)
 		if err != nil {
 			return err
 		}
 		if revision != r.head.Revision() { // another run published the same tree
 			r.replaceLastCommit(revision)
-			fetched, err := p.remote.Fetch(ctx, b.ref)
+			fetched, err := q.remote.Fetch(ctx, b.ref)
 			if err != nil {
 				return err
 			}
@@ -115,16 +118,16 @@ func (p *Publisher) publishOn(ctx context.Context, b *batch, heads map[string]*S
 }
 
 // pushRound pushes the commits of a round together with the extras of its updates, and returns the published revision.
-func (p *Publisher) pushRound(ctx context.Context, b *batch, r *round) (revision string, err error) {
-	moves, extras, err := p.commitExtras(r.open, r.heads)
+func (q *Queue) pushRound(ctx context.Context, b *batch, r *round) (revision string, err error) {
+	moves, extras, err := q.commitExtras(r.open, r.heads)
 	if err != nil {
 		return "", err
 	}
 	locked, expect := b.conditions(r.heads, r.cached)
-	revision, err = p.publishExpecting(ctx, b.ref, r.head.Revision(), r.base.Revision(), append(moves, locked...), expect)
+	revision, err = q.publisher.TryPublish(ctx, r.move(b.ref), append(moves, locked...), expect)
 	if err != nil {
 		if len(extras) > 0 && !r.cached && transport.KindOf(err) == transport.Moved {
-			p.withoutExtras.Store(true) // other runs are pushing, and a push of two branches loses more races
+			q.withoutExtras.Store(true) // other runs are pushing, and a push of two branches loses more races
 		}
 		return "", err
 	}
@@ -139,27 +142,19 @@ func (p *Publisher) pushRound(ctx context.Context, b *batch, r *round) (revision
 // expect lists the branches that are compared at the start of the push: those that an update pins (see UpdatePinned), and all of them if
 // the heads are cached. locked lists the pinned branches that exist, as updates from their head to the same head. Such an update changes
 // nothing, but makes the server refuse the atomic push if the branch has moved.
-func (b *batch) conditions(heads map[string]*Snapshot, cached bool) (locked, expect []RefUpdate) {
+func (b *batch) conditions(heads map[string]*gitstate.Snapshot, cached bool) (locked, expect []gitstate.RefUpdate) {
 	for _, other := range b.refs {
 		if other == b.ref {
 			continue
 		}
-		head := heads[other].revisionOrNone()
+		head := heads[other].RevisionOrNone()
 		pinned := slices.ContainsFunc(b.updates, func(u *update) bool { return u.pinned && slices.Contains(u.others, other) })
 		if cached || pinned {
-			expect = append(expect, RefUpdate{Ref: other, Expected: head})
+			expect = append(expect, gitstate.RefUpdate{Ref: other, Expected: head})
 		}
 		if pinned && head != "" {
-			locked = append(locked, RefUpdate{Ref: other, New: head, Expected: head})
+			locked = append(locked, gitstate.RefUpdate{Ref: other, New: head, Expected: head})
 		}
 	}
 	return locked, expect
-}
-
-// revisionOrNone is like Revision, but returns "" for a nil Snapshot, which stands for a missing branch.
-func (s *Snapshot) revisionOrNone() string {
-	if s == nil {
-		return ""
-	}
-	return s.revision
 }

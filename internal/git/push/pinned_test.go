@@ -1,4 +1,4 @@
-package gitstate_test
+package push_test
 
 import (
 	"slices"
@@ -7,6 +7,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
+	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
 )
 
 // A branch that build looked at moves when the server has begun to take the push: neither is published on the old sight.
@@ -16,21 +18,21 @@ func TestPinnedBranchDoesNotMoveDuringAPush(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			remote := gittest.Bare(t)
-			s := open(t, gitstate.Options{RemoteURL: remote})
-			publish(t, s, "desired", "first", map[string]string{"unit": "1"})
-			publish(t, s, "leases", "first", map[string]string{"mark": ""})
-			other := publish(t, open(t, gitstate.Options{RemoteURL: remote}), "taken", "taken", map[string]string{"unit": "held"}).After.Revision()
+			s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+			storetest.Publish(t, s, "desired", "first", map[string]string{"unit": "1"})
+			storetest.Publish(t, s, "leases", "first", map[string]string{"mark": ""})
+			other := storetest.Publish(t, storetest.Open(t, gitstate.Options{RemoteURL: remote}), "taken", "taken", map[string]string{"unit": "held"}).After.Revision()
 			if !atomic {
 				gittest.Run(t, remote, "config", "receive.advertiseAtomic", "false")
 			}
-			hook(t, remote, "pre-receive", "unset GIT_QUARANTINE_PATH GIT_OBJECT_DIRECTORY GIT_ALTERNATE_OBJECT_DIRECTORIES; test -e once || git update-ref refs/heads/leases "+other+"; touch once")
+			storetest.Hook(t, remote, "pre-receive", "unset GIT_QUARANTINE_PATH GIT_OBJECT_DIRECTORY GIT_ALTERNATE_OBJECT_DIRECTORIES; test -e once || git update-ref refs/heads/leases "+other+"; touch once")
 			var saw []string
-			r, err := s.Publisher.UpdatePinned(t.Context(), "desired", []string{"leases"}, func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
+			r, err := s.Queue.UpdatePinned(t.Context(), "desired", []string{"leases"}, func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]push.Change, error) {
 				saw = append(saw, strings.TrimSpace(heads["leases"].Subject()))
 				if slices.Contains(saw, "taken") {
 					return nil, nil
 				}
-				return []gitstate.Change{{Message: "second", Edits: edits(map[string]string{"unit": "2"})}}, nil
+				return []push.Change{{Message: "second", Edits: storetest.Edits(map[string]string{"unit": "2"})}}, nil
 			})
 			if err != nil {
 				t.Fatal(err)
@@ -53,18 +55,18 @@ func TestPinnedBranchDoesNotMoveDuringAPush(t *testing.T) {
 func TestPinsOfABranchThatStays(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
-	build := func(text string) func(*gitstate.Snapshot, map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-		return func(*gitstate.Snapshot, map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-			return []gitstate.Change{{Message: text, Edits: edits(map[string]string{"unit": text})}}, nil
+	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
+	build := func(text string) func(*gitstate.Snapshot, map[string]*gitstate.Snapshot) ([]push.Change, error) {
+		return func(*gitstate.Snapshot, map[string]*gitstate.Snapshot) ([]push.Change, error) {
+			return []push.Change{{Message: text, Edits: storetest.Edits(map[string]string{"unit": text})}}, nil
 		}
 	}
-	if _, err := s.Publisher.UpdatePinned(t.Context(), "desired", []string{"leases"}, build("one")); err != nil {
+	if _, err := s.Queue.UpdatePinned(t.Context(), "desired", []string{"leases"}, build("one")); err != nil {
 		t.Fatal(err)
 	}
-	at := publish(t, s, "leases", "first", map[string]string{"mark": ""}).After.Revision()
+	at := storetest.Publish(t, s, "leases", "first", map[string]string{"mark": ""}).After.Revision()
 	for _, text := range []string{"two", "three"} {
-		if _, err := s.Publisher.UpdatePinned(t.Context(), "desired", []string{"leases"}, build(text)); err != nil {
+		if _, err := s.Queue.UpdatePinned(t.Context(), "desired", []string{"leases"}, build(text)); err != nil {
 			t.Fatal(err)
 		}
 	}
