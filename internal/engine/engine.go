@@ -199,7 +199,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 // newDocumentReader returns a reader of documents that sends its events to emit.
 func (e *Engine) newDocumentReader(emit func(report.Event)) *builder.Reader {
 	return &builder.Reader{Store: e.store, Environments: e.environments, Analyzer: e.analyzer, Drivers: e.Drivers, Runner: e.runner,
-		Masker: e.Masker, Emit: emit, Root: e.root, Directory: e.Directory, Work: e.work, Stdin: e.Stdin, Worktree: e.sources,
+		Masker: e.Masker, Log: builder.NewLog(emit), Root: e.root, Directory: e.Directory, Work: e.work, Stdin: e.Stdin, Worktree: e.sources,
 		Commit: e.Controller.Revision, Scaffolding: setup.Checks()}
 }
 

@@ -61,7 +61,7 @@ func (g *gitTemplate) read(ctx context.Context, untrusted *driver.UntrustedSourc
 		if !fixedRevision.MatchString(g.from.Get("revision").Str()) {
 			warning.OutdatedTemplate = t.Name
 		}
-		g.reader.Emit(warning)
+		g.reader.Log.Emit(warning)
 		t.Unread = &warning
 		reuseTemplate(t, g.current)
 		return nil
@@ -185,7 +185,7 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	if g.sameSource && g.currentCommit != revision {
 		was = ", which was at " + report.Abbreviate(g.currentCommit)
 	}
-	g.reader.Emit(report.Notef("TEMPLATE", "%s is %s (%s%s)", t.Name, shown, g.from.Get("revision").Str(), was))
+	g.reader.Log.Emit(report.Notef("TEMPLATE", "%s is %s (%s%s)", t.Name, shown, g.from.Get("revision").Str(), was))
 	return nil
 }
 

@@ -20,7 +20,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -33,7 +32,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -101,7 +99,7 @@ func (r Request) WholeEnvironment() bool {
 	return r.Authored && r.Partition == "" && len(r.Files) == 0
 }
 
-// A Reader reads documents from the worktree or from commits.
+// A Reader reads documents from the worktree or from commits. It has no state of its own, so it can be copied.
 type Reader struct {
 	Store        *gitstate.Store
 	Environments *environment.Repository
@@ -111,7 +109,7 @@ type Reader struct {
 	// Runner renders payloads.
 	Runner *runner.Executor
 	Masker *driver.Masker
-	Emit   func(report.Event)
+	Log    *Log
 	// Root is the worktree's directory. Directory is the directory at which relative paths start.
 	Root, Directory string
 	// Work holds the worktree's files.
@@ -124,16 +122,13 @@ type Reader struct {
 	// Inspecting is set if the candidates are only compared with the desired state, and never published. Builds then render no payloads,
 	// so they start no tool. They also skip the checks that cannot change the candidate.
 	Inspecting bool
-
-	// warned is the set of findings that were emitted.
-	warned sync.Map
 }
 
 // Quiet returns a Reader that builds the same candidates and logs nothing.
 func (r *Reader) Quiet() *Reader {
-	return &Reader{Store: r.Store, Environments: r.Environments, Analyzer: r.Analyzer, Drivers: r.Drivers, Scaffolding: r.Scaffolding,
-		Runner: r.Runner, Masker: r.Masker, Emit: func(report.Event) {}, Root: r.Root, Directory: r.Directory, Work: r.Work, Stdin: r.Stdin,
-		Worktree: r.Worktree, Commit: r.Commit, Inspecting: r.Inspecting}
+	quiet := *r
+	quiet.Log = nil
+	return &quiet
 }
 
 // Trial returns a quiet Reader that is Inspecting.
@@ -144,7 +139,7 @@ func (r *Reader) Trial() *Reader {
 }
 
 func (r *Reader) promotions() sourceenv.Reader {
-	return sourceenv.Reader{Store: r.Store, Emit: r.Emit}
+	return sourceenv.Reader{Store: r.Store, Emit: r.Log.Emit}
 }
 
 // NewComparer returns a Comparer for the input files of Units.

@@ -284,6 +284,6 @@ func (docs *Documents) tree() *source.Index {
 // reportSkipped logs the files of a directory that are not documents.
 func (r *Reader) reportSkipped(dir string, skipped []string) {
 	if text := validation.Skipped(dir, skipped); text != "" {
-		r.Emit(report.Notef("SKIP", "%s: %s", dir, text))
+		r.Log.Emit(report.Notef("SKIP", "%s: %s", dir, text))
 	}
 }

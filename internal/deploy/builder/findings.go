@@ -31,15 +31,15 @@ func (e Expansion) review(ctx context.Context, view *environment.View, c *desire
 	}
 	findings := validation.Findings(deployment)
 	if buildErr != nil {
-		reader.warn(withoutErrors(findings, report.Problems(buildErr)))
+		reader.Log.Warn(withoutErrors(findings, report.Problems(buildErr))...)
 		return buildErr
 	}
-	reader.warn(findings)
-	reader.warn(report.Problems(e.Documents.unexpandedInExternal()))
-	reader.warn(e.untestedWarnings(ctx, view, c))
+	reader.Log.Warn(findings...)
+	reader.Log.Warn(report.Problems(e.Documents.unexpandedInExternal())...)
+	reader.Log.Warn(e.untestedWarnings(ctx, view, c)...)
 	if e.builder.Request.Authored {
-		reader.warn(validation.UnauthoredTemplates(e.Documents.origin, view))
-		reader.warn(report.Problems(errors.Join(reader.Environments.Abandoned(ctx)...)))
+		reader.Log.Warn(validation.UnauthoredTemplates(e.Documents.origin, view)...)
+		reader.Log.Warn(report.Problems(errors.Join(reader.Environments.Abandoned(ctx)...))...)
 	}
 	return nil
 }
@@ -77,15 +77,4 @@ func withoutErrors(findings, reported []report.Problem) []report.Problem {
 		positions[p.Position] = true
 	}
 	return slices.DeleteFunc(findings, func(p report.Problem) bool { return p.Severity == report.Error || positions[p.Position] })
-}
-
-// warn emits each finding as a warning, once per Reader. That includes findings which are errors for validate: they did not stop the
-// build, so they do not fail the run.
-func (r *Reader) warn(findings []report.Problem) {
-	for _, p := range findings {
-		p.Severity = report.Warning
-		if _, repeated := r.warned.LoadOrStore(p.String(), true); !repeated {
-			r.Emit(p)
-		}
-	}
 }

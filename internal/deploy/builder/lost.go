@@ -52,7 +52,7 @@ func (r *Reader) withoutLost(ctx context.Context, view *environment.View, last s
 		}
 	}
 	if len(unreadable) > 0 {
-		r.Emit(report.Explain("a promoted commit no longer exists, so new values may not reach %s", report.Names(unreadable)).
+		r.Log.Emit(report.Explain("a promoted commit no longer exists, so new values may not reach %s", report.Names(unreadable)).
 			Advising("promote again").Problem(report.Warning))
 	}
 	return readable, nil

@@ -107,7 +107,7 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, built Res
 	note := report.Explain("commit `%s` replaces the newer commit `%s` on purpose", report.Abbreviate(revision), report.Abbreviate(g.Older.Than)).
 		Quoting(g.Older.Why).Note("OLDER").AsWarning()
 	g.warnings = append(g.warnings, note.Problem(report.Warning))
-	b.reader.Emit(note)
+	b.reader.Log.Emit(note)
 	return nil
 }
 
@@ -118,7 +118,7 @@ func (g *Guards) Warnings() []report.Problem { return g.warnings }
 func (g *Guards) warnOnce(r *Reader, note report.Note) {
 	if problem := note.Problem(report.Warning); !slices.ContainsFunc(g.warnings, problem.SameAs) {
 		g.warnings = append(g.warnings, problem)
-		r.Emit(note.AsWarning())
+		r.Log.Emit(note.AsWarning())
 	}
 }
 

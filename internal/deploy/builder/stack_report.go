@@ -16,7 +16,7 @@ func (r Result) withTemplateNotices() Result {
 	r.TemplateNotices = []report.Problem{}
 	for _, c := range r.projection.TemplateChanges(r.Candidate) {
 		note := templateNote(c)
-		r.builder.reader.Emit(note)
+		r.builder.reader.Log.Emit(note)
 		notice := note.Problem(report.Notice)
 		notice.Position.File = c.Where()
 		r.TemplateNotices = append(r.TemplateNotices, notice)

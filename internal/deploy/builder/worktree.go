@@ -43,13 +43,13 @@ func (c cloneReport) log(ctx context.Context) (unpulled bool) {
 		return false
 	}
 	if leftOut := c.changedFiles(ctx, committed, c.reader.Store.Clone.Uncommitted); len(leftOut) > 0 {
-		c.reader.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
+		c.reader.Log.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
 			"commit and push the changes, or preview them with gitopsctr plan --worktree",
 			wording.Some(leftOut, maxUncommitted), report.Abbreviate(head.Revision())).AsWarning())
 	}
 	branch := c.unpulledBranch(ctx)
 	if branch != "" {
-		c.reader.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", c.reader.Environments.Remote, branch).AsWarning())
+		c.reader.Log.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", c.reader.Environments.Remote, branch).AsWarning())
 	}
 	return branch != ""
 }
@@ -71,7 +71,7 @@ func (c cloneReport) warnAboutJobEdits(ctx context.Context, committed *authored.
 	e := report.Explain("%s changed in the job, but commit `%s` is used instead", report.Names(edited), report.Abbreviate(c.documents.Revision)).
 		Advising("commit and push the changes").
 		Advising("for an image tag, see \"Deploy an image that another job built\" in `docs/guides/recipes.md`")
-	c.reader.warn([]report.Problem{e.Problem(report.Warning)})
+	c.reader.Log.Warn(e.Problem(report.Warning))
 }
 
 // A changeLister returns the changed files of the worktree below some directories.

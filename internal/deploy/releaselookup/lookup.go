@@ -83,10 +83,10 @@ func (s Search) Find(ctx context.Context, name Name) (string, error) {
 	if f.best == nil {
 		return "", f.notFound(ctx)
 	}
-	s.Reader.Emit(report.Notef("RELEASE", "%s ran %s at its desired commit %s",
+	s.Reader.Log.Emit(report.Notef("RELEASE", "%s ran %s at its desired commit %s",
 		s.View.Environment, name.Text, report.Abbreviate(f.best.Commit.Revision())))
 	if len(f.closest.undefined) > 0 {
-		s.Reader.Emit(report.Notef("WARN", "not compared, because %s has no document for them in the directory of %s: %s",
+		s.Reader.Log.Emit(report.Notef("WARN", "not compared, because %s has no document for them in the directory of %s: %s",
 			name.Text, s.View.Environment, wording.Some(f.closest.undefined, maxListed)))
 	}
 	return f.best.Commit.Revision(), nil

@@ -22,7 +22,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
@@ -189,7 +188,7 @@ func (r *repository) choose(selection resource.PromotionSelection) (string, erro
 	e := r.open()
 	environments := e.Inspect.Environments
 	reader := &builder.Reader{Store: environments.Store, Environments: environments, Analyzer: ownership.NewAnalyzer(environments, e.Drivers),
-		Drivers: e.Drivers, Emit: func(report.Event) {}, Root: r.clone, Directory: r.clone, Work: environments.Work, Inspecting: true}
+		Drivers: e.Drivers, Root: r.clone, Directory: r.clone, Work: environments.Work, Inspecting: true}
 	dev, err := environments.Open(ctx, environment.Target{Environment: "dev"})
 	r.check(err)
 	source, err := sourceenv.Reader{Store: environments.Store}.Pin(ctx, dev, "")
