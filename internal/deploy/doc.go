@@ -3,7 +3,8 @@
 // A deployment takes these in order:
 //
 //   - validation and ownership check the documents, and which Unit manages which state.
-//   - builder turns documents into a candidate, and has the guards that may refuse it.
+//   - builder turns documents into a candidate.
+//   - guard decides whether that candidate may be published.
 //   - publish pushes a candidate, or proposes it behind a change gate.
 //   - runner runs one driver on one Unit and records the result. It asks planreview whether a plan may be applied.
 //

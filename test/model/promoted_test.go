@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -80,7 +80,7 @@ func TestBareConvergeDeploysThePromotion(t *testing.T) {
 
 			explicit := bareRequest
 			explicit.Default = false
-			if err := w.start(call((*engine.Engine).Apply, explicit), fault{}).err; !errors.As(err, new(*builder.UnpromotedError)) {
+			if err := w.start(call((*engine.Engine).Apply, explicit), fault{}).err; !errors.As(err, new(*guard.UnpromotedError)) {
 				t.Errorf("want HEAD to be refused, got %v", err)
 			}
 			if run := w.must(call((*engine.Engine).Plan, plan.Request{ApplyRequest: explicit, Static: true})).Run; !run.WouldPublish {

@@ -110,3 +110,10 @@ func fromPromotion(source *desired.Promotion, t *desired.TemplateInput, from *do
 	t.Acquired = taken.Acquired
 	return nil
 }
+
+// FetchTemplates returns the documents with the content of their StackTemplates from Git, without expanding any Stack. It drops the
+// templates that only a promotion can supply.
+func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) (*Documents, error) {
+	promoted := func(t desired.TemplateInput) bool { return t.Spec.Get("source").Has("fromPromotion") }
+	return b.acquire(ctx, view, b.documents.WithTemplates(without(b.documents.Templates, promoted)))
+}

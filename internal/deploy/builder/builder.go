@@ -178,7 +178,6 @@ type Builder struct {
 	// readsPromotion is set if a direct Unit uses fromPromotion.
 	readsPromotion bool
 	files          *inputs.Comparer
-	ancestry       ancestry
 	cache          *cache
 }
 
@@ -189,7 +188,7 @@ type cache struct {
 	usable     map[[2]string]bool            // by the arguments of revisionUsable
 	promotions map[string]*desired.Promotion // by the digest of their document
 	overlays   map[string]*source.Index      // by revision, see treeToHash
-	versions   map[string]*Version           // by revision, see versionAt
+	versions   map[string]*Version           // by revision, see VersionAt
 	claims     otherClaims
 	// source is the result of lastSource, and withoutReads the last state for which it fetched nothing.
 	source, withoutReads *observed.State
@@ -204,7 +203,6 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 		Scope: s, Request: request, Promoting: promoting, reader: r, documents: documents,
 		readsPromotion: slices.ContainsFunc(documents.Declarations, desired.ReadsPromotion),
 		files:          r.NewComparer(),
-		ancestry:       r.newAncestry(documents.Revision),
 		cache: &cache{hasher: &source.Hasher{}, usable: map[[2]string]bool{}, promotions: map[string]*desired.Promotion{},
 			overlays: map[string]*source.Index{}, versions: map[string]*Version{}},
 	}
@@ -219,6 +217,9 @@ func (b *Builder) With(documents *Documents) *Builder {
 
 // Documents returns the documents as the Builder was given them. A Result has them with the Units of their Stacks.
 func (b *Builder) Documents() *Documents { return b.documents }
+
+// Comparer returns the Comparer with which the Builder compares the input files of Units.
+func (b *Builder) Comparer() *inputs.Comparer { return b.files }
 
 // readsUnborn reports whether the documents are those of a worktree before its first commit.
 func (b *Builder) readsUnborn(ctx context.Context) bool {

@@ -52,8 +52,8 @@ type Documents struct {
 	byPromotion bool
 	// stacksOf is the partition to which a FromDesiredState build is limited, or "".
 	stacksOf string
-	// followed is the blob ID of the record of promoted Units, if that record was used to choose the documents.
-	followed string
+	// Followed is the blob ID of the record of promoted Units, if that record was used to choose the documents.
+	Followed string
 	// partial is set if the documents are only a selection. The build then prunes nothing, and other Units that wait keep waiting.
 	partial bool
 	// selected is the set of Units that Restrict kept, or nil.
@@ -200,6 +200,9 @@ func (docs *Documents) Defines(unit string) bool {
 	// A Unit that is left out has a document, but no declaration.
 	return docs.Given[unit] || slices.ContainsFunc(docs.Units, func(d desired.Declaration) bool { return d.Name() == unit })
 }
+
+// HasProjectionContext reports whether the Project and Environment files were read with the documents, to expand their Stacks.
+func (docs *Documents) HasProjectionContext() bool { return docs.context != nil }
 
 // FirstDesired returns the file of the first document that is in desired form, "" when all are authored.
 func (docs *Documents) FirstDesired() string {

@@ -40,6 +40,9 @@ func (k cacheKey) equal(other cacheKey) bool {
 // Unexpanded returns the Expansion that has only the Builder's documents.
 func (b *Builder) Unexpanded() Expansion { return Expansion{Documents: b.documents, builder: b} }
 
+// Builder returns the Builder that has made the Expansion.
+func (e Expansion) Builder() *Builder { return e.builder }
+
 // Expand returns the Expansion for a view, without the excluded services.
 func (e Expansion) Expand(ctx context.Context, view *environment.View, excluded selection.Exclusions) (_ Expansion, err error) {
 	leftOut := excluded.Set()

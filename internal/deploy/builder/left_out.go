@@ -22,8 +22,8 @@ import (
 // A LiftFunc returns the effect of --lift-hold on the view of a build, given its Result.
 type LiftFunc func(Result) holds.Lift
 
-// BuildAroundHolds builds the candidate without the services of Request.LeaveOut, and without those that NotHeld would refuse. If only
-// held services and those that wait with them remain, it leaves none out, and NotHeld refuses the request as a whole.
+// BuildAroundHolds builds the candidate without the services of Request.LeaveOut, and without those that the guard NotHeld would refuse. If only
+// held services and those that wait with them remain, it leaves none out, and that guard refuses the request as a whole.
 //
 // Request.LeaveOut must have the services that wait with its own, because only its author knows what those would have got.
 //
@@ -78,7 +78,7 @@ func (r Result) withRequestedExclusions(ctx context.Context, view *environment.V
 	}
 	for _, requested := range r.builder.Request.LeaveOut {
 		services := desired.LeaveOut(requested.Units)
-		present := slices.DeleteFunc(r.knownUnits(view), func(name string) bool { return !services.Has(name) })
+		present := slices.DeleteFunc(r.KnownUnits(view), func(name string) bool { return !services.Has(name) })
 		for _, service := range r.servicesOf(view, present) {
 			obstacle := requested.Obstacle
 			if freezing := view.Origins().Freezing(service.Units); len(freezing) > 0 && obstacle.Remedy == nil {
@@ -124,7 +124,7 @@ func (r Result) heldServices(ctx context.Context, view *environment.View) (held 
 
 // waitingForTemplate returns the Stacks that share a template with a left-out Stack which its edit does not fit.
 func (e Expansion) waitingForTemplate(view *environment.View, conflict *desired.TemplateConflictError) selection.Exclusions {
-	units := slices.DeleteFunc(e.knownUnits(view), func(name string) bool { return !slices.Contains(conflict.Others, resource.StackOf(name)) })
+	units := slices.DeleteFunc(e.KnownUnits(view), func(name string) bool { return !slices.Contains(conflict.Others, resource.StackOf(name)) })
 	because := report.Explain("the new version of its template does not fit another service that is left out").Folding(conflict.Error()).
 		Advising("to release it alone, let its Stack use a copy of the template under another name, which recreates nothing")
 	return selection.Obstacle{Cause: selection.SharesTemplate, Because: because}.Exclude(e.servicesOf(view, units)...)
@@ -153,7 +153,7 @@ func (r Result) waitingForOutputs(view *environment.View) (services selection.Ex
 func (e Expansion) addLeftOut(ctx context.Context, view *environment.View, leftOut desired.LeftOut, in *desired.Input) {
 	in.LeftOut = leftOut
 	// Like a producer that was rolled back, a left-out one may lack outputs that the documents read.
-	in.Followed = slices.Concat(in.Followed, slices.DeleteFunc(e.knownUnits(view), func(name string) bool { return !leftOut.Has(name) }))
+	in.Followed = slices.Concat(in.Followed, slices.DeleteFunc(e.KnownUnits(view), func(name string) bool { return !leftOut.Has(name) }))
 	in.Follows = map[string]references.Record{}
 	held := selection.OfState(view.State).WholeServices(view.Origins().Frozen())
 	for _, name := range view.State.Names() {

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
-func TestALostCommitIsNeitherNewerNorAnOutage(t *testing.T) {
+func TestALostCommitIsNoOutage(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
 	tree := gittest.Input(t, remote, "", "mktree")
@@ -16,10 +16,10 @@ func TestALostCommitIsNeitherNewerNorAnOutage(t *testing.T) {
 	next := gittest.Run(t, remote, "commit-tree", "-m", "next", "-p", ours, tree)
 	gittest.Run(t, remote, "branch", "main", next)
 	for _, c := range []struct {
-		name, url, commit  string
-		newer, lost, fails bool
+		name, url, commit string
+		lost, fails       bool
 	}{
-		{name: "a newer commit", url: remote, commit: next, newer: true},
+		{name: "a newer commit", url: remote, commit: next},
 		{name: "a lost commit", url: remote, commit: strings.Repeat("ab", 20), lost: true},
 		{name: "an unreadable remote", url: remote + "-gone", commit: next, fails: true},
 	} {
@@ -29,9 +29,6 @@ func TestALostCommitIsNeitherNewerNorAnOutage(t *testing.T) {
 		}
 		t.Cleanup(func() { _ = store.Close() })
 		r := &Reader{Store: store}
-		if newer, err := r.precedes(t.Context(), ours, c.commit); newer != c.newer || (err != nil) != c.fails {
-			t.Errorf("%s: precedes = %v, %v", c.name, newer, err)
-		}
 		if lost, err := r.isLost(t.Context(), c.commit); lost != c.lost || (err != nil) != c.fails {
 			t.Errorf("%s: isLost = %v, %v", c.name, lost, err)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // A MisplacedError refuses a field that is on the wrong level of its document, where it has no effect.
@@ -92,7 +93,7 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 		}
 		return slices.ContainsFunc(resource.Misplaced(doc.file, n), func(e *document.Error) bool { return e.Pointer == field.Pointer })
 	}
-	newest, err := b.reader.newestApplied(ctx, view)
+	newest, err := trailers.NewestApplied(ctx, b.reader.Store.History, view.Desired.Revision())
 	if err != nil {
 		return false, err
 	}

@@ -112,7 +112,7 @@ func (r *Reader) readPromoted(ctx context.Context, s *environment.Scope, view *e
 	q.Authored = false
 	documents := then.Documents.published()
 	documents.context = nil
-	documents.followed = view.Promotions().PromotedID()
+	documents.Followed = view.Promotions().PromotedID()
 	trial := r.New(then.scope, q, documents.Restrict(names), nil)
 	built, err := trial.buildCandidate(ctx, view, Predictions{}, Result{})
 	if err != nil {

@@ -35,7 +35,7 @@ func (e Expansion) withPromotedUnits(view *environment.View, leftOut desired.Lef
 		e.promotedUnits, err = b.withReleased(view, leftOut)
 	case b.Promoting != nil || b.Request.NextPromotion || blob == "":
 		// No record applies.
-	case e.Documents.FromDesiredState || e.Documents.followed != "":
+	case e.Documents.FromDesiredState || e.Documents.Followed != "":
 		e.promotedUnits, err = view.Promotions().Promoted()
 	default:
 		return e.repeatingPromotion(view, first)

@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// knownUnits returns the Units that are desired, waiting or declared, sorted.
-func (e Expansion) knownUnits(view *environment.View) []string {
+// KnownUnits returns the Units that are desired, waiting or declared, sorted.
+func (e Expansion) KnownUnits(view *environment.View) []string {
 	names := slices.AppendSeq(slices.Concat(view.State.Names(), view.State.Blocks.Units()), maps.Keys(e.Documents.Given))
 	slices.Sort(names)
 	return slices.Compact(names)
@@ -26,7 +26,7 @@ func (e Expansion) servicesOf(view *environment.View, units []string) []selectio
 // graph returns the known Units with the edges of both their desired and their authored documents.
 func (e Expansion) graph(view *environment.View) *selection.Graph {
 	units := selection.Map{}
-	for _, name := range e.knownUnits(view) {
+	for _, name := range e.KnownUnits(view) {
 		units[name] = selection.Desired(view.State, name).Merge(e.Documents.Edges[name])
 	}
 	return selection.New(units, view.State.ServiceUnits)

@@ -1,10 +1,6 @@
 package builder
 
-import (
-	"sync"
-
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-)
+import "github.com/gitopsctr/gitopsctr/internal/state/environment"
 
 // mayBePromoted returns the value of desired.Input.MayBePromoted. It is nil unless the build previews documents that only a later promotion
 // releases. Their fromPromotion reads the last promotion instead, which lacks the Units that are new in the source. A name that no document
@@ -18,7 +14,7 @@ func (e Expansion) mayBePromoted(view *environment.View) func(environment, unit 
 	if policy, err := view.Rules.Policy(); err != nil || !policy.ByPromotion() {
 		return nil
 	}
-	definitions := sync.OnceValues(e.definitions)
+	definitions := e.LazyDefinitions()
 	return func(source, unit string) bool {
 		all, err := definitions() // the review of the documents reports this error
 		return err == nil && all.MayDefine(source+":"+unit)

@@ -46,8 +46,8 @@ func (r *Reader) ReadVersion(ctx context.Context, s *environment.Scope, request 
 	return &Version{Documents: documents, Environment: then.Configuration, scope: &then}, nil
 }
 
-// versionAt returns the documents of the request at a commit, or nil if they cannot be read there.
-func (b *Builder) versionAt(ctx context.Context, revision string) (*Version, error) {
+// VersionAt returns the documents of the request at a commit, or nil if they cannot be read there.
+func (b *Builder) VersionAt(ctx context.Context, revision string) (*Version, error) {
 	request := b.Request
 	if v, known := b.cache.versions[revision]; known || slices.Contains(request.Files, "-") {
 		return v, nil
@@ -148,3 +148,13 @@ func KeepTemplate(t *desired.TemplateInput, stored *observed.Root) {
 	}
 	reuseTemplate(t, stored)
 }
+
+// ReadsChangedEnvironment reports whether a Unit would get other values from the Environment of another version. A Stack may read all.
+func ReadsChangedEnvironment(unit string, has, gets *Version) bool {
+	if d := has.Unit(unit); d != nil {
+		return differs(settings(has.Environment, d), settings(gets.Environment, d))
+	}
+	return differs(has.Environment.ReferenceValue(), gets.Environment.ReferenceValue())
+}
+
+func differs(has, gets *document.Node) bool { return gets == nil || !document.Equal(has, gets) }

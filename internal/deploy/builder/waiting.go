@@ -117,7 +117,7 @@ func (r Result) pending(ctx context.Context, view *environment.View) []string {
 	r.reusable = nil // the run's next build resumes it
 	trial, err := r.builder.buildCandidate(ctx, view, LastValues(view.State), r)
 	if err != nil {
-		return slices.DeleteFunc(r.knownUnits(view), func(name string) bool { return !r.Documents.Given[name] })
+		return slices.DeleteFunc(r.KnownUnits(view), func(name string) bool { return !r.Documents.Given[name] })
 	}
 	return Pending(ctx, view, r.builder.files, trial.Candidate)
 }

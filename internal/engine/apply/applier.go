@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -24,7 +25,7 @@ type Applier struct {
 	settings
 
 	built  builder.Result
-	guards *builder.Guards
+	guards *guard.Guards
 	log    *runLog
 	byName bool         // see SelectsByName
 	freed  *LiftedUnits // the rollbacks whose Units --lift-hold frees
@@ -51,7 +52,7 @@ type runLog struct {
 
 // start returns an Applier that has built, seen and logged nothing.
 func (op *Operation) start(b *builder.Builder, s settings) *Applier {
-	guards := &builder.Guards{}
+	guards := guard.New(op.Builder)
 	guards.Select(s.liftable)
 	return &Applier{Scope: b.Scope, Builder: b, op: op, settings: s, built: builder.Result{Expansion: b.Unexpanded()}, guards: guards,
 		log: &runLog{waits: map[string]string{}, consumers: map[string]bool{}, locks: map[string]bool{}}}
@@ -112,8 +113,8 @@ func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.
 	guards := []func(context.Context, *environment.View, builder.Result) error{
 		g.Promoted, g.NotEmpty, g.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, g.KeepsHotfixes, g.Tested, g.NoRevertedRename, a.covered, a.onlySelected,
 	}
-	for _, guard := range guards {
-		if err := guard(ctx, view, built); err != nil {
+	for _, check := range guards {
+		if err := check(ctx, view, built); err != nil {
 			return err
 		}
 	}
@@ -135,7 +136,7 @@ func (a *Applier) resultOf(c *desired.Candidate) builder.Result {
 	return built
 }
 
-// CheckHold returns a *builder.HeldError if the documents would change frozen Units.
+// CheckHold returns a *guard.HeldError if the documents would change frozen Units.
 func (a *Applier) CheckHold(ctx context.Context, view *environment.View) error {
 	if len(view.Holds) == 0 {
 		return nil

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -38,7 +38,7 @@ func (op *Operation) ReportExclusions(run *report.Run, excluded selection.Exclus
 
 // ReportStopped notes in the report of a run that a hold refused all its documents. It ignores any other cause.
 func ReportStopped(run *report.Run, cause error) {
-	if held, ok := errors.AsType[*builder.HeldError](cause); ok {
+	if held, ok := errors.AsType[*guard.HeldError](cause); ok {
 		run.Stopped = true
 		run.LeftOut = held.Services.Report()
 	}

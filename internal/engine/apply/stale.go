@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -13,9 +13,9 @@ import (
 // newer documents were applied already, and RunHeld if a hold freezes a changed Unit. It returns "" for any other error.
 func Declined(err error) report.Result {
 	switch {
-	case errors.As(err, new(*builder.OlderError)), errors.As(err, new(*builder.SupersededError)):
+	case errors.As(err, new(*guard.OlderError)), errors.As(err, new(*guard.SupersededError)):
 		return report.RunStale
-	case errors.As(err, new(*builder.HeldError)):
+	case errors.As(err, new(*guard.HeldError)):
 		return report.RunHeld
 	}
 	return ""
@@ -23,7 +23,7 @@ func Declined(err error) report.Result {
 
 // IsRefusal reports whether a guard has stopped valid documents.
 func IsRefusal(err error) bool {
-	return Declined(err) != "" || errors.As(err, new(*SelectionError)) || errors.As(err, new(*builder.UnpromotedError))
+	return Declined(err) != "" || errors.As(err, new(*SelectionError)) || errors.As(err, new(*guard.UnpromotedError))
 }
 
 // RecordDeclined sets the result of a run whose documents were declined, and logs and records the cause.

@@ -10,7 +10,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/releasenotes"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -132,7 +132,7 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 	err = l.converge(ctx)
 	view := l.view()
 	// Documents from a commit that is older than the applied one make the run stale, not failed.
-	older, stale := errors.AsType[*builder.OlderError](err)
+	older, stale := errors.AsType[*guard.OlderError](err)
 	if stale {
 		err = nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -74,7 +75,7 @@ type source struct {
 	// proposed are the Units whose new documents wait in a pull request, sorted.
 	proposed []string
 	// held is the refusal for which the documents were set aside, or nil.
-	held     *builder.HeldError
+	held     *guard.HeldError
 	problems []report.Problem
 }
 
@@ -158,7 +159,7 @@ func (s *source) chooseMode(ctx context.Context) error {
 	}
 	if s.mode == documents {
 		err := s.applier.CheckHold(ctx, s.view)
-		if held, ok := errors.AsType[*builder.HeldError](err); ok {
+		if held, ok := errors.AsType[*guard.HeldError](err); ok {
 			err = s.setAside(ctx, held)
 		}
 		if err != nil {
@@ -178,7 +179,7 @@ func (s *source) chooseMode(ctx context.Context) error {
 
 // setAside drops the request's documents because a hold refuses them. The run still deploys a rollback and other
 // published work.
-func (s *source) setAside(ctx context.Context, held *builder.HeldError) error {
+func (s *source) setAside(ctx context.Context, held *guard.HeldError) error {
 	s.held = held
 	s.candidate = nil
 	s.initial = nil
@@ -262,7 +263,7 @@ func (s *source) publish(ctx context.Context) error {
 	s.view = done.View
 	s.locked = done.Locked
 	if err != nil {
-		_, held := errors.AsType[*builder.HeldError](err)
+		_, held := errors.AsType[*guard.HeldError](err)
 		if err := s.refused(ctx, err); err != nil || !held {
 			return err
 		}
@@ -292,10 +293,10 @@ func (s *source) recordPublication(done publish.Result) {
 
 // refused changes the mode if a guard refused a publication and the run can continue without it. Other errors are returned.
 func (s *source) refused(ctx context.Context, err error) error {
-	if held, ok := errors.AsType[*builder.HeldError](err); ok {
+	if held, ok := errors.AsType[*guard.HeldError](err); ok {
 		return s.setAside(ctx, held)
 	}
-	if newer, ok := errors.AsType[*builder.SupersededError](err); ok {
+	if newer, ok := errors.AsType[*guard.SupersededError](err); ok {
 		s.mode = superseded
 		s.candidate = nil
 		s.apply.Report.Emit(report.Notef("STALE", "%s", newer))

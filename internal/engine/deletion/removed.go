@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -74,7 +75,7 @@ func (op *Operation) removalChange(ctx context.Context, view *environment.View, 
 	if err != nil || len(edits) == 0 {
 		return &publish.Change{}, err
 	}
-	if err := op.Apply.Builder.CheckRemovedAt(ctx, view, documents.Revision, units); err != nil {
+	if err := guard.CheckRemovedAt(ctx, op.Environments.Store.History, view, documents.Revision, units); err != nil {
 		return nil, err
 	}
 	identities := document.NewList()

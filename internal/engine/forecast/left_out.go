@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -91,7 +91,7 @@ func (p *planning) reportHolds(ctx context.Context, run *report.Run) {
 		return
 	}
 	// The guards have accepted the first candidate, but the planned outputs of a producer may change a frozen consumer.
-	held, ok := errors.AsType[*builder.HeldError](p.applier.NotHeld(ctx, p.view, p.known.candidate))
+	held, ok := errors.AsType[*guard.HeldError](p.applier.NotHeld(ctx, p.view, p.known.candidate))
 	if !ok {
 		return
 	}

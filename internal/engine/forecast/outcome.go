@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -74,7 +75,7 @@ func (f Forecast) Conclude(ctx context.Context, run report.Run, start time.Time,
 	if skipped := p.units().ExplainSkipped(); skipped != nil {
 		run.Problems = append(run.Problems, op.Report.Problem(report.Warning, skipped.Note("SKIP")))
 	}
-	if run.AwaitsPromotion = p.request.Worktree && errors.As(p.declined, new(*builder.UnpromotedError)); run.AwaitsPromotion {
+	if run.AwaitsPromotion = p.request.Worktree && errors.As(p.declined, new(*guard.UnpromotedError)); run.AwaitsPromotion {
 		e := report.Explain("`%s` changes only by promotion, so committing the working tree deploys nothing", run.Environment)
 		run.Problems = append(run.Problems, op.Report.Problem(report.Warning, e.Note("STALE")))
 	} else if p.declined != nil {

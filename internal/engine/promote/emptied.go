@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -33,7 +33,7 @@ func emptiedBy(leftOut selection.Exclusions, view *environment.View, c *desired.
 
 // abort finishes a promotion that an error or a guard has stopped.
 func (op *Operation) abort(run report.Run, start time.Time, view *environment.View, cause error) (operation.Outcome, error) {
-	if refusal, ok := errors.AsType[*builder.HeldError](cause); ok {
+	if refusal, ok := errors.AsType[*guard.HeldError](cause); ok {
 		services := selection.OfState(view.State).Services(refusal.Units)
 		for i, service := range services {
 			if len(service.Units) == 0 { // a new Stack

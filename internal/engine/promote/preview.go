@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
@@ -21,7 +22,7 @@ type Preview struct {
 	// Candidate has all pending changes, including those that HoldEffect stops. It is nil if it cannot be built, and may be set although a
 	// guard refuses it.
 	Candidate  *desired.Candidate
-	HoldEffect builder.HoldEffect
+	HoldEffect guard.HoldEffect
 	// Unclean are the Units that the source must deploy first.
 	Unclean []string
 	// LeftOut are the services that are not ready.
@@ -88,13 +89,13 @@ func (v previewer) preview(ctx context.Context, view *environment.View) (Preview
 }
 
 // holdEffect makes the promotion's selection under the holds of a view, and asks its guard.
-func (v previewer) holdEffect(ctx context.Context, view *environment.View) (builder.HoldEffect, error) {
+func (v previewer) holdEffect(ctx context.Context, view *environment.View) (guard.HoldEffect, error) {
 	p, err := v.op.choose(ctx, v.order, v.envs, view)
 	if notReady, ok := errors.AsType[notReadyError](err); ok { // the remaining services need the held ones
-		return builder.HoldEffect{LeftOut: notReady.leftOut}, nil
+		return guard.HoldEffect{LeftOut: notReady.leftOut}, nil
 	}
 	if err != nil {
-		return builder.HoldEffect{}, err
+		return guard.HoldEffect{}, err
 	}
 	return p.applier.HoldEffect(ctx, view)
 }

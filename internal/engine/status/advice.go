@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
@@ -178,7 +178,7 @@ func (a *adviser) promote(unit string) report.Advice {
 
 // heldWith returns the causes of a hold effect that a selection of a Unit includes: the Unit itself, its service, and the producers
 // that it brings.
-func (a *adviser) heldWith(holdEffect builder.HoldEffect, unit string) []string {
+func (a *adviser) heldWith(holdEffect guard.HoldEffect, unit string) []string {
 	causes := holdEffect.Causes()
 	if len(causes) == 0 {
 		return nil
@@ -191,7 +191,7 @@ func (a *adviser) heldWith(holdEffect builder.HoldEffect, unit string) []string 
 
 // lift returns the step that ends the holds which stop a Unit: its own, or else those of the service that it waits with, or else all
 // that cause the hold effect.
-func (a *adviser) lift(holdEffect builder.HoldEffect, unit string) report.Advice {
+func (a *adviser) lift(holdEffect guard.HoldEffect, unit string) report.Advice {
 	causes := a.heldWith(holdEffect, unit)
 	if len(causes) == 0 {
 		causes = holdEffect.Behind(unit)

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -25,7 +25,7 @@ type outlook struct {
 	// leftOut are the services that this promotion would not release.
 	leftOut selection.Exclusions
 	// applying and promoting are the effects of the holds on the two operations.
-	applying, promoting builder.HoldEffect
+	applying, promoting guard.HoldEffect
 }
 
 // outlookOf previews the changes that an apply of the pushed documents and the next promotion would make. source is the view of the
@@ -50,16 +50,16 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 }
 
 // previewApply returns the candidate with all pending changes of the documents at a revision, and the effect of the holds on it.
-func (r *Reader) previewApply(ctx context.Context, view *environment.View, revision string) (*desired.Candidate, builder.HoldEffect, error) {
+func (r *Reader) previewApply(ctx context.Context, view *environment.View, revision string) (*desired.Candidate, guard.HoldEffect, error) {
 	target := environment.Target{Environment: view.Environment, Revision: revision}
 	scope, err := r.Environments.Open(ctx, target)
 	if err != nil {
-		return nil, builder.HoldEffect{}, err
+		return nil, guard.HoldEffect{}, err
 	}
 	trial, request := r.Apply.Trial(), apply.Request{Target: target, Authored: true, SourceRevision: revision, Deploys: true}
 	documents, err := trial.ReadDocuments(ctx, scope, request)
 	if err != nil {
-		return nil, builder.HoldEffect{}, err
+		return nil, guard.HoldEffect{}, err
 	}
 	a := trial.New(scope, request, documents, apply.Purpose{})
 	holdEffect, err := a.HoldEffect(ctx, view)

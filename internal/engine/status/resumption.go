@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -154,7 +154,7 @@ func hasPublishedWork(view *environment.View, units []string) bool {
 }
 
 // stoppedAt returns the Units whose holds cause a hold effect. It prefers those with changes of their own to the rest of their services.
-func stoppedAt(holdEffect builder.HoldEffect, changes []report.UnitChange) []string {
+func stoppedAt(holdEffect guard.HoldEffect, changes []report.UnitChange) []string {
 	changed := byUnit(changes)
 	if own := slices.DeleteFunc(holdEffect.Causes(), func(name string) bool { return len(changesTo(changed, name)) == 0 }); len(own) > 0 {
 		return own

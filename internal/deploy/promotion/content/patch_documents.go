@@ -53,7 +53,7 @@ func (p *patch) decideDocuments(ctx context.Context, name string, rules patchRul
 	if err != nil {
 		return err
 	}
-	if older { // Guards.NotOlder decides whether that is allowed
+	if older { // guard.Guards.NotOlder decides whether that is allowed
 		d.edited = true
 		return nil
 	}

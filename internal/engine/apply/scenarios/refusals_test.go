@@ -75,7 +75,7 @@ func TestApplyRequest(t *testing.T) {
 	}.Run(t)
 }
 
-// The builder's scenarios have the variations of these guards. Here each must be in the list of Applier.Admit.
+// The scenarios of package guard have the variations of these guards. Here each must be in the list of Applier.Admit.
 func TestEveryGuardIsAsked(t *testing.T) {
 	enginetest.Table{
 		Given: "unit dev/db; deploy dev --authored --partition all; release db v2; push",

@@ -1,4 +1,4 @@
-package builder
+package guard
 
 import (
 	"cmp"
@@ -8,10 +8,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // A queued or repeated run may start after a newer commit was applied. Applying its own commit would be an unintended rollback.
@@ -69,8 +72,8 @@ type Downgrade struct {
 
 // NotOlder refuses a candidate that returns Units to an older commit, unless the request allows that. It judges the state at the
 // start of the run; NotSuperseded covers later changes.
-func (g *Guards) NotOlder(ctx context.Context, view *environment.View, built Result) error {
-	b, revision := built.builder, built.Documents.Revision
+func (g *Guards) NotOlder(ctx context.Context, view *environment.View, built builder.Result) error {
+	b, revision := built.Builder(), built.Documents.Revision
 	if g.Older.checked || revision == "" || view.Desired.Revision() == "" {
 		return nil
 	}
@@ -78,14 +81,15 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, built Res
 		// The run took its commit from the desired state. That commit may be old on purpose, as after a rollback.
 		return nil
 	}
-	k := ageCheck{reader: b.reader, builder: b, documents: built.Documents, view: view, candidate: built.Candidate, unpulled: g.unpulled}
+	k := ageCheck{store: g.store, commits: g.commits, ancestry: g.ancestryOf(built), builder: b, promoting: b.Promoting,
+		documents: built.Documents, view: view, candidate: built.Candidate, unpulled: g.unpulled}
 	found, err := k.run(ctx)
 	g.Older.Newest = cmp.Or(found.newest, g.Older.Newest)
 	if err != nil {
 		return err
 	}
 	for _, note := range found.dropped {
-		g.warnOnce(b.reader, note)
+		g.warnOnce(note)
 	}
 	if found.refusal == nil {
 		// A promotion is checked again for each view: another promotion may bring newer content from the same commit of the documents.
@@ -107,26 +111,19 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, built Res
 	note := report.Explain("commit `%s` replaces the newer commit `%s` on purpose", report.Abbreviate(revision), report.Abbreviate(g.Older.Than)).
 		Quoting(g.Older.Why).Note("OLDER").AsWarning()
 	g.warnings = append(g.warnings, note.Problem(report.Warning))
-	b.reader.Log.Emit(note)
+	g.log.Emit(note)
 	return nil
-}
-
-// Warnings returns the changes that the request drops and the guards that it overrode, for the run's report.
-func (g *Guards) Warnings() []report.Problem { return g.warnings }
-
-// warnOnce logs a warning and keeps it, unless an earlier candidate had it too.
-func (g *Guards) warnOnce(r *Reader, note report.Note) {
-	if problem := note.Problem(report.Warning); !slices.ContainsFunc(g.warnings, problem.SameAs) {
-		g.warnings = append(g.warnings, problem)
-		r.Log.Emit(note.AsWarning())
-	}
 }
 
 // An ageCheck compares the commit of a run with the commits that the Units of its candidate come from.
 type ageCheck struct {
-	reader    *Reader
-	builder   *Builder
-	documents *Documents
+	store    *gitstate.Store
+	commits  sourceenv.Reader
+	ancestry ancestry
+	builder  *builder.Builder
+	// promoting is nil except in a promotion.
+	promoting *builder.Promoting
+	documents *builder.Documents
 	view      *environment.View
 	// candidate is nil if it could not be built.
 	candidate *desired.Candidate
@@ -172,7 +169,7 @@ func (k ageCheck) forcedBack(ctx context.Context) (bool, error) {
 	if k.builder.Request.ForcedBranch == "" {
 		return false, nil
 	}
-	head, _, err := k.reader.Store.Remote.Head(ctx, k.builder.Request.ForcedBranch)
+	head, _, err := k.store.Remote.Head(ctx, k.builder.Request.ForcedBranch)
 	return head == k.documents.Revision, err
 }
 
@@ -180,11 +177,11 @@ func (k ageCheck) forcedBack(ctx context.Context) (bool, error) {
 // read the trailers.
 func (k ageCheck) findNewer(ctx context.Context) (*OlderError, error) {
 	stale := k.newError()
-	if p := k.builder.Promoting; p != nil && p.Proven != nil {
+	if p := k.promoting; p != nil && p.Proven != nil {
 		return k.findNewerRelease(ctx, stale)
 	}
-	if recorded, _ := k.view.Promotions().Last(); recorded != nil && k.builder.Promoting != nil { // a promotion replaces an invalid record
-		if newer, err := k.builder.ancestry.isOlderThan(ctx, recorded.SpecificationRevision); newer || err != nil {
+	if recorded, _ := k.view.Promotions().Last(); recorded != nil && k.promoting != nil { // a promotion replaces an invalid record
+		if newer, err := k.ancestry.isOlderThan(ctx, recorded.SpecificationRevision); newer || err != nil {
 			stale.Theirs = recorded.SpecificationRevision
 			return stale, err
 		}
@@ -196,7 +193,7 @@ func (k ageCheck) findNewer(ctx context.Context) (*OlderError, error) {
 			continue
 		}
 		revision := u.SourceRevision()
-		if newer, err := k.builder.ancestry.isOlderThan(ctx, revision); newer || err != nil {
+		if newer, err := k.ancestry.isOlderThan(ctx, revision); newer || err != nil {
 			stale.Unit = name
 			stale.Theirs = revision
 			return stale, err
@@ -208,14 +205,14 @@ func (k ageCheck) findNewer(ctx context.Context) (*OlderError, error) {
 // newerApplied returns the newest applied commit according to the trailers of the desired branch, or "" unless it is newer than the run's.
 // A promotion does not read them.
 func (k ageCheck) newerApplied(ctx context.Context) (string, error) {
-	if k.builder.Promoting != nil || len(k.affectedUnits()) == 0 {
+	if k.promoting != nil || len(k.affectedUnits()) == 0 {
 		return "", nil
 	}
-	newest, err := k.reader.newestApplied(ctx, k.view)
+	newest, err := trailers.NewestApplied(ctx, k.store.History, k.view.Desired.Revision())
 	if err != nil {
 		return "", err
 	}
-	if newer, err := k.builder.ancestry.isOlderThan(ctx, newest); err != nil || !newer {
+	if newer, err := k.ancestry.isOlderThan(ctx, newest); err != nil || !newer {
 		return "", err
 	}
 	return newest, nil
@@ -224,12 +221,12 @@ func (k ageCheck) newerApplied(ctx context.Context) (string, error) {
 // findNewerByTrailers is findNewer for the commits that the trailers name.
 func (k ageCheck) findNewerByTrailers(ctx context.Context) (*OlderError, error) {
 	stale := k.newError()
-	origins, err := k.reader.lastAppliedTo(ctx, k.view, k.affectedUnits())
+	origins, err := trailers.LastAppliedTo(ctx, k.store.History, k.view.Desired.Revision(), k.affectedUnits())
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(origins)) {
-		newer, err := k.builder.ancestry.isOlderThan(ctx, origins[name])
+		newer, err := k.ancestry.isOlderThan(ctx, origins[name])
 		if newer || err != nil {
 			stale.Unit = name
 			stale.Theirs = origins[name]
@@ -245,10 +242,10 @@ func (k ageCheck) findNewerRelease(ctx context.Context, stale *OlderError) (*Old
 	if err != nil {
 		return nil, err
 	}
-	released := k.builder.Promoting.Proven.Units
+	released := k.promoting.Proven.Units
 	for _, stale.Unit = range slices.Sorted(maps.Keys(released)) {
 		stale.Theirs = record.Unit(stale.Unit).Promotion.SpecificationRevision
-		if newer, err := k.builder.ancestry.isOlderThan(ctx, stale.Theirs); newer || err != nil {
+		if newer, err := k.ancestry.isOlderThan(ctx, stale.Theirs); newer || err != nil {
 			return stale, err
 		}
 		current := k.view.State.Unit(stale.Unit)
@@ -256,10 +253,10 @@ func (k ageCheck) findNewerRelease(ctx context.Context, stale *OlderError) (*Old
 		if current == nil || current.Source() == nil || ours == "" {
 			continue
 		}
-		if slices.Contains(k.builder.Promoting.Replaces, current.Source().Revision) {
+		if slices.Contains(k.promoting.Replaces, current.Source().Revision) {
 			continue
 		}
-		newer, err := k.reader.Store.History.CodePrecedes(ctx, ours, current.Source().Revision)
+		newer, err := k.store.History.CodePrecedes(ctx, ours, current.Source().Revision)
 		if err := gitstate.UnlessLost(ctx, err); newer || err != nil {
 			stale.Ours = ours
 			stale.Theirs = current.Source().Revision

@@ -1,8 +1,9 @@
-package builder
+package guard
 
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -20,14 +21,14 @@ func (e *UnpromotedError) Explain() *report.Explanation {
 }
 
 // Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
-func (*Guards) Promoted(_ context.Context, view *environment.View, built Result) error {
+func (*Guards) Promoted(_ context.Context, view *environment.View, built builder.Result) error {
 	documents := built.Documents
 	policy, err := view.Rules.Policy()
 	if err != nil {
 		return err
 	}
 	withoutDocuments := documents.FromDesiredState && documents.Empty()
-	if !policy.ByPromotion() || built.builder.Promoting != nil || withoutDocuments {
+	if !policy.ByPromotion() || built.Builder().Promoting != nil || withoutDocuments {
 		return nil
 	}
 	recorded, err := view.Promotions().Last()
@@ -38,7 +39,7 @@ func (*Guards) Promoted(_ context.Context, view *environment.View, built Result)
 		return &UnpromotedError{view.Environment}
 	}
 	sameCommit := recorded.SpecificationRevision == documents.Revision
-	sameRecord := !documents.FromDesiredState || documents.followed == view.Promotions().PromotedID()
+	sameRecord := !documents.FromDesiredState || documents.Followed == view.Promotions().PromotedID()
 	if sameCommit && sameRecord {
 		return nil
 	}

@@ -1,10 +1,11 @@
-package builder
+package guard
 
 import (
 	"context"
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -15,8 +16,8 @@ import (
 
 // KeepsHotfixes refuses a candidate for a promoted environment if the files of a Unit have changes that its new commit lacks. It only
 // warns in a plan or a dry run, under promote: head, and if the request has AllowOlderSource.
-func (g *Guards) KeepsHotfixes(ctx context.Context, view *environment.View, built Result) error {
-	b := built.builder
+func (g *Guards) KeepsHotfixes(ctx context.Context, view *environment.View, built builder.Result) error {
+	b := built.Builder()
 	isPromoted := b.Promoting != nil || view.IsPromoted()
 	isJudged := built.Documents.FromDesiredState || view.Replayed != nil || g.Older.Than != ""
 	if built.Candidate == nil || !isPromoted || isJudged {
@@ -26,7 +27,7 @@ func (g *Guards) KeepsHotfixes(ctx context.Context, view *environment.View, buil
 	if err != nil || policy.Proven() {
 		return err
 	}
-	losing, err := built.losingFiles(ctx, view)
+	losing, err := g.losingFiles(ctx, view, built)
 	if err != nil {
 		return err
 	}
@@ -34,9 +35,9 @@ func (g *Guards) KeepsHotfixes(ctx context.Context, view *environment.View, buil
 		units := losing[commits]
 		switch refusal := explainKeptHotfix(view.Environment, units, commits); {
 		case !policy.RefusesUntested(), b.Request.AllowOlderSource:
-			g.warnOnce(b.reader, droppedNote(view.Environment, units, commits))
-		case b.previews():
-			g.warnOnce(b.reader, refusal.Note("DROPS"))
+			g.warnOnce(droppedNote(view.Environment, units, commits))
+		case previews(b):
+			g.warnOnce(refusal.Note("DROPS"))
 		default:
 			return refusal.Err()
 		}
@@ -51,16 +52,16 @@ func explainKeptHotfix(environment string, units []string, commits string) *repo
 }
 
 // losingFiles returns the Units whose files have changes that the candidate lacks, by the list of those commits.
-func (r Result) losingFiles(ctx context.Context, view *environment.View) (map[string][]string, error) {
-	b := r.builder
-	change := sourceenv.Change{Target: view, Candidate: r.Candidate, Specification: r.Documents.Revision}
-	replacements := change.Replacements(ctx, b.files)
+func (g *Guards) losingFiles(ctx context.Context, view *environment.View, built builder.Result) (map[string][]string, error) {
+	b := built.Builder()
+	change := sourceenv.Change{Target: view, Candidate: built.Candidate, Specification: built.Documents.Revision}
+	replacements := change.Replacements(ctx, b.Comparer())
 	losing := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(replacements)) {
-		if b.Promoting == nil && r.finishesPromotion(view, name) {
+		if b.Promoting == nil && built.FinishesPromotion(view, name) {
 			continue
 		}
-		commits, err := b.lostBy(ctx, view, replacements[name])
+		commits, err := g.lostBy(ctx, view, built, replacements[name])
 		if err != nil {
 			return nil, err
 		}
@@ -73,21 +74,22 @@ func (r Result) losingFiles(ctx context.Context, view *environment.View) (map[st
 
 // lostBy lists the commits whose changes a replacement removes, or returns "". A planned branch may be behind the source branch, and its
 // merge would lose none of that branch's changes.
-func (b *Builder) lostBy(ctx context.Context, view *environment.View, r sourceenv.Replacement) (string, error) {
-	if r.Gets == b.documents.Revision {
-		if contained, err := b.ancestry.contains(ctx, r.Has.Commit); contained || err != nil {
+func (g *Guards) lostBy(ctx context.Context, view *environment.View, built builder.Result, r sourceenv.Replacement) (string, error) {
+	b := built.Builder()
+	if r.Gets == built.Documents.Revision {
+		if contained, err := g.ancestryOf(built).contains(ctx, r.Has.Commit); contained || err != nil {
 			return "", err
 		}
 	}
-	commits, err := b.reader.promotions().Lacking(ctx, r.Has, r.Gets)
+	commits, err := g.commits.Lacking(ctx, r.Has, r.Gets)
 	plansDocuments := b.Promoting == nil && b.Request.Dry
 	if commits == "" || err != nil || !plansDocuments {
 		return commits, err
 	}
-	return b.reader.promotions().Lacking(ctx, r.Has, view.Rules.MainlineHead())
+	return g.commits.Lacking(ctx, r.Has, view.Rules.MainlineHead())
 }
 
 // previews reports whether the request publishes nothing.
-func (b *Builder) previews() bool {
+func previews(b *builder.Builder) bool {
 	return b.Request.Dry || (b.Promoting != nil && b.Promoting.Preview)
 }

@@ -1,4 +1,4 @@
-package builder
+package guard
 
 import (
 	"cmp"
@@ -9,14 +9,15 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // NotEmpty refuses an empty set of documents that would delete the Units of a partition, unless the request has AllowEmpty.
-func (*Guards) NotEmpty(_ context.Context, view *environment.View, built Result) error {
-	request := built.builder.Request
+func (*Guards) NotEmpty(_ context.Context, view *environment.View, built builder.Result) error {
+	request := built.Builder().Request
 	if !built.Documents.Empty() || request.Partition == "" || request.AllowEmpty {
 		return nil
 	}
@@ -39,8 +40,8 @@ func (*Guards) NotEmpty(_ context.Context, view *environment.View, built Result)
 
 // Pushed refuses documents that the remote does not have. The commit of a workflow is exempt: it may be the merge commit of a pull
 // request.
-func (g *Guards) Pushed(ctx context.Context, _ *environment.View, built Result) error {
-	request, reader, c := built.builder.Request, built.builder.reader, built.Candidate
+func (g *Guards) Pushed(ctx context.Context, _ *environment.View, built builder.Result) error {
+	request, c := built.Builder().Request, built.Candidate
 	if g.pushed || request.AllowUnpushed || request.Dry {
 		return nil
 	}
@@ -50,20 +51,20 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, built Result) 
 	const problem = "other runs could not read the source"
 	revision := built.Documents.Revision
 	if revision == "" {
-		files, head, err := reader.uncommitted(ctx, built.Documents)
+		files, head, err := g.clone.uncommitted(ctx, built.Documents)
 		if err != nil || len(files) > 0 {
 			return cmp.Or(err, fmt.Errorf("no commit has %s as in the worktree: %s; commit and push, or pass --allow-unpushed", wording.Some(files, 5), problem))
 		}
 		revision = head
 	}
-	if revision != "" && revision != reader.Commit {
-		on, err := reader.Store.History.IsOnRemote(ctx, revision, func(branch string) bool { return strings.HasPrefix(branch, "gitopsctr/") })
+	if revision != "" && revision != g.clone.jobCommit {
+		on, err := g.store.History.IsOnRemote(ctx, revision, func(branch string) bool { return strings.HasPrefix(branch, "gitopsctr/") })
 		if err != nil {
 			return err
 		}
 		if !on {
 			return fmt.Errorf("commit %s is on no branch or tag of %s: %s; push it first, or pass --allow-unpushed",
-				report.Abbreviate(revision), reader.Environments.Remote, problem)
+				report.Abbreviate(revision), g.clone.remote, problem)
 		}
 	}
 	g.pushed = true
@@ -72,13 +73,13 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, built Result) 
 
 // uncommitted returns the documents that differ from HEAD, ignoring standard input and files outside the worktree. revision is HEAD if
 // any document matches it.
-func (r *Reader) uncommitted(ctx context.Context, documents *Documents) (files []string, revision string, err error) {
-	head, known := r.Store.Known(ctx, "HEAD")
+func (c clone) uncommitted(ctx context.Context, documents *builder.Documents) (files []string, revision string, err error) {
+	head, known := c.store.Known(ctx, "HEAD")
 	for _, file := range documents.Files() {
 		if file == "-" || filepath.IsAbs(file) || !fs.ValidPath(file) {
 			continue
 		}
-		now, err := fs.ReadFile(r.Work, file)
+		now, err := fs.ReadFile(c.work, file)
 		if err != nil {
 			continue // outside the worktree
 		}

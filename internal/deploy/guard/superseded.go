@@ -1,9 +1,10 @@
-package builder
+package guard
 
 import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -28,7 +29,7 @@ func (e *SupersededError) Explain() *report.Explanation {
 }
 
 // NotSuperseded refuses to overwrite newer commits and deletions that other runs published since the last Observe.
-func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, built Result) error {
+func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, built builder.Result) error {
 	if g.seen == nil || built.Documents.Revision == "" {
 		g.Observe(view)
 		return nil
@@ -61,7 +62,7 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, buil
 		if view.State.Roots.SourceRepository(u) != "." {
 			continue
 		}
-		newer, err := built.builder.ancestry.isOlderThan(ctx, u.SourceRevision())
+		newer, err := g.ancestryOf(built).isOlderThan(ctx, u.SourceRevision())
 		if err != nil {
 			return err
 		}

@@ -1,12 +1,11 @@
-package builder
+package guard
 
 import (
 	"context"
 	"fmt"
-	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -15,12 +14,12 @@ import (
 
 // NoRevertedRename refuses a new Unit that has a former name of a Unit whose document is gone. The revert of a rename looks like that,
 // because it also removes the movedFrom. Both Units would then manage the same resources, and the teardown of the old one would destroy them.
-func (g *Guards) NoRevertedRename(ctx context.Context, view *environment.View, built Result) error {
+func (g *Guards) NoRevertedRename(ctx context.Context, view *environment.View, built builder.Result) error {
 	if built.Candidate == nil || built.Documents.FromDesiredState {
 		return nil
 	}
 	moves := built.Candidate.Moves()
-	definitions := sync.OnceValues(built.definitions)
+	definitions := built.LazyDefinitions()
 	var errs []error
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
@@ -39,7 +38,7 @@ func (g *Guards) NoRevertedRename(ctx context.Context, view *environment.View, b
 		if !pruned && all.MayDefine(name) {
 			continue
 		}
-		behind, err := built.builder.forkedWithout(ctx, name)
+		behind, err := g.forkedWithout(ctx, built.Builder(), name)
 		if err != nil {
 			return err
 		}
@@ -81,49 +80,23 @@ func revertedRenameError(env string, old *observed.Unit, d *desired.Declaration,
 
 // forkedWithout reports whether the documents are those of a pull request that is behind its base branch, and left it when a Unit had no
 // document. The pull request has then not removed that document, and its merge will have it.
-func (b *Builder) forkedWithout(ctx context.Context, unit string) (bool, error) {
-	if b.Scope.MergeTarget == "" || b.documents.Revision == "" {
+func (g *Guards) forkedWithout(ctx context.Context, b *builder.Builder, unit string) (bool, error) {
+	revision := b.Documents().Revision
+	if b.Scope.MergeTarget == "" || revision == "" {
 		return false, nil
 	}
-	head, exists, err := b.reader.Store.Remote.Head(ctx, b.Scope.MergeTarget)
+	head, exists, err := g.store.Remote.Head(ctx, b.Scope.MergeTarget)
 	if !exists || err != nil {
 		return false, err
 	}
-	fork, err := b.reader.Store.History.MergeBase(ctx, b.documents.Revision, head)
+	fork, err := g.store.History.MergeBase(ctx, revision, head)
 	if fork == "" || fork == head || err != nil {
 		return false, err
 	}
-	then, err := b.versionAt(ctx, fork)
+	then, err := b.VersionAt(ctx, fork)
 	if then == nil {
 		return false, err
 	}
-	definitions, err := Expansion{Documents: then.Documents, builder: b}.definitions()
+	definitions, err := b.Definitions(then.Documents)
 	return err == nil && !definitions.MayDefine(unit), err
-}
-
-// documentFinder returns the function for desired.Input.HasDocument. It reads the other documents of the commit only when it is called,
-// and only for a request that selects a part of them.
-func (e Expansion) documentFinder() func(unit string) bool {
-	docs := e.Documents
-	hasAll := e.builder.Request.Authored && !docs.partial
-	if hasAll || docs.FromDesiredState || docs.origin == nil {
-		return func(string) bool { return false }
-	}
-	definitions := sync.OnceValues(e.definitions)
-	answers := map[string]bool{}
-	return func(unit string) bool {
-		if _, known := answers[unit]; !known {
-			all, err := definitions() // the review of the documents reports this error
-			answers[unit] = err == nil && all.Defines(unit)
-		}
-		return answers[unit]
-	}
-}
-
-// definitions returns the Definitions of the commit or worktree that the documents were read from.
-func (e Expansion) definitions() (validation.Definitions, error) {
-	if err := e.Documents.openTree(); err != nil {
-		return validation.Definitions{}, err
-	}
-	return validation.NewDefinitions(e.deployment()), nil
 }

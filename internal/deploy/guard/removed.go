@@ -1,27 +1,21 @@
-package builder
+package guard
 
 import (
 	"context"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
-
-// FetchTemplates returns the documents with the content of their StackTemplates from Git, without expanding any Stack. It drops the
-// templates that only a promotion can supply.
-func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) (*Documents, error) {
-	promoted := func(t desired.TemplateInput) bool { return t.Spec.Get("source").Has("fromPromotion") }
-	return b.acquire(ctx, view, b.documents.WithTemplates(without(b.documents.Templates, promoted)))
-}
 
 // CheckRemovedAt returns an error unless revision descends from the deployed commits. Only then does a missing document mean that its
 // Unit was removed: an old checkout, or another branch, also lacks the documents that were added since.
-func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, revision string, units []string) error {
+func CheckRemovedAt(ctx context.Context, history *gitstate.History, view *environment.View, revision string, units []string) error {
 	const remedy = "check out the newest commit of the deployed branch, or delete the Units by name"
-	ours := r.newAncestry(revision)
-	newest, err := r.newestApplied(ctx, view)
+	ours := newAncestry(history, revision)
+	newest, err := trailers.NewestApplied(ctx, history, view.Desired.Revision())
 	if err != nil {
 		return err
 	}

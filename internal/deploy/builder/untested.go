@@ -15,31 +15,19 @@ import (
 // A converge applies the documents of its commit, also in an environment that was promoted to. It can therefore bring files that the
 // source of the last promotion has not run. A promotion has its own check.
 
-// Tested refuses such files, unless the policy has the field promote. Plans and dry runs only warn.
-func (g *Guards) Tested(ctx context.Context, view *environment.View, built Result) error {
-	if g.tested || built.Candidate == nil || !built.refusesUntested(view) {
-		return nil
-	}
-	source, units, err := built.untested(ctx, view, built.Candidate)
-	if len(units) > 0 {
-		return &sourceenv.UntestedError{Source: source, Target: view.Environment, Units: units}
-	}
-	g.tested = err == nil // later candidates of the run have the same files
-	return err
-}
-
-func (e Expansion) refusesUntested(view *environment.View) bool {
+// RefusesUntested reports whether such files refuse the request. Otherwise the build warns of them.
+func (e Expansion) RefusesUntested(view *environment.View) bool {
 	policy, err := view.Rules.Policy()
 	return err == nil && policy.RefusesUntested() && !e.builder.Request.Dry
 }
 
-// untestedWarnings returns a warning for each Unit with such files, unless Guards.Tested refuses them.
+// untestedWarnings returns a warning for each Unit with such files, unless a guard refuses them.
 func (e Expansion) untestedWarnings(ctx context.Context, view *environment.View, c *desired.Candidate) (warnings []report.Problem) {
 	policy, err := view.Rules.Policy()
-	if err != nil || policy.Proven() || e.refusesUntested(view) {
-		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
+	if err != nil || policy.Proven() || e.RefusesUntested(view) {
+		return nil // the guard Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
-	source, units, err := e.untested(ctx, view, c)
+	source, units, err := e.Untested(ctx, view, c)
 	for _, name := range units {
 		fact := report.Explain("these documents give this Unit files that `%s` has not run", source)
 		if policy.RefusesUntested() {
@@ -57,8 +45,8 @@ func (e Expansion) untestedWarnings(ctx context.Context, view *environment.View,
 	return append(warnings, report.Problems(err)...)
 }
 
-// untested returns the source of the last promotion, and the Units to which a candidate brings files that it has not run.
-func (e Expansion) untested(ctx context.Context, view *environment.View, c *desired.Candidate) (source string, units []string, err error) {
+// Untested returns the source of the last promotion, and the Units to which a candidate brings files that it has not run.
+func (e Expansion) Untested(ctx context.Context, view *environment.View, c *desired.Candidate) (source string, units []string, err error) {
 	if e.builder.Promoting != nil || e.Documents.FromDesiredState {
 		return "", nil, nil
 	}
@@ -72,12 +60,12 @@ func (e Expansion) untested(ctx context.Context, view *environment.View, c *desi
 	if err != nil {
 		return "", nil, fmt.Errorf("cannot check whether %s has run the new files: %w", last.Environment, err)
 	}
-	return last.Environment, slices.DeleteFunc(units, func(name string) bool { return e.finishesPromotion(view, name) }), nil
+	return last.Environment, slices.DeleteFunc(units, func(name string) bool { return e.FinishesPromotion(view, name) }), nil
 }
 
-// finishesPromotion reports whether a Unit still waits for the documents of the last promotion, and the request has those. Its change
+// FinishesPromotion reports whether a Unit still waits for the documents of the last promotion, and the request has those. Its change
 // has then passed the checks of that promotion, or is part of a hotfix.
-func (e Expansion) finishesPromotion(view *environment.View, unit string) bool {
+func (e Expansion) FinishesPromotion(view *environment.View, unit string) bool {
 	last, _ := view.Promotions().Last() // the build reports an invalid record
 	return last != nil && last.SpecificationRevision == e.Documents.Revision && view.State.Blocks[unit] != ""
 }

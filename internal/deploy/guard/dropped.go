@@ -1,4 +1,4 @@
-package builder
+package guard
 
 import (
 	"cmp"
@@ -8,11 +8,13 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // A feature branch is neither older nor newer than the deployed commit, but it lacks the changes that were merged since it forked. This
@@ -25,7 +27,7 @@ func (k ageCheck) findDropped(ctx context.Context) (_ *OlderError, warnings []re
 	if err != nil {
 		return nil, nil, gitstate.UnlessLost(ctx, err)
 	}
-	promoting := k.builder.Promoting
+	promoting := k.promoting
 	refuses := promoting != nil && !promoting.Pinned
 	dropping := map[string][]string{} // Units by their list of commits
 	for _, name := range slices.Sorted(maps.Keys(origins)) {
@@ -33,7 +35,7 @@ func (k ageCheck) findDropped(ctx context.Context) (_ *OlderError, warnings []re
 		if err != nil {
 			return nil, nil, err
 		}
-		lost, err := k.reader.promotions().Dropped(ctx, files, origins[name], k.documents.Revision, k.view.Rules.MainlineHead())
+		lost, err := k.commits.Dropped(ctx, files, origins[name], k.documents.Revision, k.view.Rules.MainlineHead())
 		if err := gitstate.UnlessLost(ctx, err); err != nil {
 			return nil, nil, err
 		}
@@ -62,11 +64,11 @@ func droppedNote(environment string, units []string, commits string) report.Note
 // addDroppedFiles adds the Units that lose merged changes to their source files. origins is the result of documentOrigins. A promoted
 // environment has Guards.KeepsHotfixes instead, and a proven promotion reports its losses itself.
 func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string, dropping map[string][]string) error {
-	if k.builder.Promoting != nil || k.view.IsPromoted() || len(origins) == 0 {
+	if k.promoting != nil || k.view.IsPromoted() || len(origins) == 0 {
 		return nil
 	}
 	documents := k.documents
-	comparer := k.reader.NewComparer()
+	comparer := k.builder.Comparer()
 	for _, d := range documents.Declarations {
 		name := d.Name()
 		current := k.view.State.Unit(name)
@@ -77,7 +79,7 @@ func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string
 			continue
 		}
 		has, gets := current.Source().Revision, cmp.Or(d.SourceRevision(), documents.Revision)
-		if contained, err := k.builder.ancestry.contains(ctx, has); err != nil {
+		if contained, err := k.ancestry.contains(ctx, has); err != nil {
 			return err
 		} else if contained {
 			continue
@@ -85,7 +87,7 @@ func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string
 		var lost sourceenv.Loss
 		files, err := comparer.Changed(ctx, inputs.OfDesired(k.view.Environment, current.Unit), has, gets)
 		if err == nil {
-			lost, err = k.reader.promotions().Dropped(ctx, files, has, gets, k.view.Rules.MainlineHead())
+			lost, err = k.commits.Dropped(ctx, files, has, gets, k.view.Rules.MainlineHead())
 		}
 		if err := gitstate.UnlessLost(ctx, err); err != nil {
 			return err
@@ -99,7 +101,7 @@ func (k ageCheck) addDroppedFiles(ctx context.Context, origins map[string]string
 
 // documentOrigins returns, for each Unit that may lose changes, the commit of the documents that it has now.
 func (k ageCheck) documentOrigins(ctx context.Context) (map[string]string, error) {
-	promoting := k.builder.Promoting
+	promoting := k.promoting
 	isProven := promoting != nil && promoting.Proven != nil
 	isProvenHotfix := isProven && promoting.Proven.Selection.Hotfix
 	plansDocuments := promoting == nil && k.builder.Request.Dry
@@ -142,7 +144,7 @@ func (k ageCheck) replacedUnits() map[string][]string {
 
 // takesDocuments reports whether the run releases a Unit, and does not just give it new values.
 func (k ageCheck) takesDocuments(unit string) bool {
-	if p := k.builder.Promoting; p != nil && p.Proven != nil {
+	if p := k.promoting; p != nil && p.Proven != nil {
 		_, released := p.Proven.Units[unit]
 		return released
 	}
@@ -162,17 +164,17 @@ func (k ageCheck) appliedBeside(ctx context.Context, units map[string][]string) 
 	if mainline == "" || mainline == ours {
 		return nil, nil
 	}
-	fork, err := k.reader.Store.History.MergeBase(ctx, ours, mainline)
+	fork, err := k.store.History.MergeBase(ctx, ours, mainline)
 	if err != nil || fork == ours || fork == mainline {
 		return nil, err
 	}
 	applied := map[string]string{}
 	if !k.view.Gated() { // candidates have no trailers
-		if applied, err = k.reader.lastAppliedTo(ctx, k.view, units); err != nil {
+		if applied, err = trailers.LastAppliedTo(ctx, k.store.History, k.view.Desired.Revision(), units); err != nil {
 			return nil, err
 		}
 	}
-	if k.builder.Promoting != nil { // the record of the last promotion has the others
+	if k.promoting != nil { // the record of the last promotion has the others
 		return applied, nil
 	}
 	for name := range units {
@@ -190,14 +192,14 @@ func (k ageCheck) replacedDocuments(ctx context.Context, unit, origin string) (f
 	if origin == "" || origin == revision {
 		return nil, nil
 	}
-	if contained, err := k.builder.ancestry.contains(ctx, origin); contained || err != nil {
+	if contained, err := k.ancestry.contains(ctx, origin); contained || err != nil {
 		return nil, err
 	}
-	has, err := k.builder.versionAt(ctx, origin)
+	has, err := k.builder.VersionAt(ctx, origin)
 	if has == nil {
 		return nil, err
 	}
-	gets, err := k.builder.versionAt(ctx, revision)
+	gets, err := k.builder.VersionAt(ctx, revision)
 	if gets == nil {
 		return nil, err
 	}
@@ -209,7 +211,7 @@ func (k ageCheck) replacedDocuments(ctx context.Context, unit, origin string) (f
 	case has.Unit(unit) != nil && differs(has.UnitSettings(unit), gets.UnitSettings(unit)):
 		files = append(files, has.Unit(unit).File)
 	}
-	if files != nil && ReadsChangedEnvironment(unit, has, gets) {
+	if files != nil && builder.ReadsChangedEnvironment(unit, has, gets) {
 		files = append(files, has.Environment.File)
 	}
 	if stack != nil && k.replacesText(stack.TemplateName(), has, gets) {
@@ -221,7 +223,7 @@ func (k ageCheck) replacedDocuments(ctx context.Context, unit, origin string) (f
 
 // keepsDocuments reports whether a setting leaves a Unit the documents of an earlier commit.
 func (k ageCheck) keepsDocuments(unit string) bool {
-	p := k.builder.Promoting
+	p := k.promoting
 	if p == nil || p.Proven == nil {
 		return false
 	}
@@ -229,21 +231,13 @@ func (k ageCheck) keepsDocuments(unit string) bool {
 	return ok && released.Promotion.SpecificationRevision != k.documents.Revision
 }
 
-// ReadsChangedEnvironment reports whether a Unit would get other values from the Environment of another version. A Stack may read all.
-func ReadsChangedEnvironment(unit string, has, gets *Version) bool {
-	if d := has.Unit(unit); d != nil {
-		return differs(settings(has.Environment, d), settings(gets.Environment, d))
-	}
-	return differs(has.Environment.ReferenceValue(), gets.Environment.ReferenceValue())
-}
-
 // replacesText reports whether a template gets another text from the run's commit. A proven promotion may take the source's text instead.
-func (k ageCheck) replacesText(template string, has, gets *Version) bool {
+func (k ageCheck) replacesText(template string, has, gets *builder.Version) bool {
 	before, after := has.Template(template), gets.Template(template)
 	if before == nil || after == nil || !differs(before.Spec, after.Spec) {
 		return false
 	}
-	used := (&Version{Documents: k.documents}).Template(template)
+	used := (&builder.Version{Documents: k.documents}).Template(template)
 	return after.Spec.Has("source") || (used != nil && !differs(used.Spec, after.Spec))
 }
 

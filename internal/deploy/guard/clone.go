@@ -1,4 +1,4 @@
-package builder
+package guard
 
 import (
 	"context"
@@ -9,6 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -20,36 +22,54 @@ const maxUncommitted = 20
 
 // ReportClone logs how the user's clone differs from the applied commit: it names uncommitted files that the run leaves out, and a
 // branch that needs a pull. It logs nothing unless the run applies the checked-out commit. The Expansion must have the Units of the Stacks.
-func (g *Guards) ReportClone(ctx context.Context, e Expansion) {
-	g.unpulled = cloneReport{reader: e.builder.reader, builder: e.builder, documents: e.Documents}.log(ctx)
+func (g *Guards) ReportClone(ctx context.Context, e builder.Expansion) {
+	b := e.Builder()
+	g.unpulled = cloneReport{clone: g.clone, log: g.log, scope: b.Scope, documents: e.Documents, authored: b.Request.Authored,
+		promotes: b.Promoting != nil}.write(ctx)
+}
+
+// A clone is the user's clone of the repository.
+type clone struct {
+	store *gitstate.Store
+	// work holds the worktree's files, and list returns those that Git does not ignore.
+	work *authored.Tree
+	list func(context.Context) (source.Tree, error)
+	// remote is the remote's name. It is not contacted if offline is set.
+	remote  string
+	offline bool
+	// jobCommit is the workflow's commit, which counts as pushed; "" outside a workflow.
+	jobCommit string
 }
 
 // A cloneReport compares the user's clone with the documents of a run.
 type cloneReport struct {
-	reader    *Reader
-	builder   *Builder
-	documents *Documents
+	clone
+	log       *builder.Log
+	scope     *environment.Scope
+	documents *builder.Documents
+	// authored is builder.Request.Authored, and promotes is set in a promotion.
+	authored, promotes bool
 }
 
-// log logs the differences, and reports whether the checked-out branch needs a pull.
-func (c cloneReport) log(ctx context.Context) (unpulled bool) {
-	head, known := c.reader.Store.Known(ctx, "HEAD")
+// write logs the differences, and reports whether the checked-out branch needs a pull.
+func (c cloneReport) write(ctx context.Context) (unpulled bool) {
+	head, known := c.store.Known(ctx, "HEAD")
 	if !known || head.Revision() != c.documents.Revision {
 		return false
 	}
 	committed := authored.Follow(head)
-	if c.documents.Revision == c.reader.Commit {
+	if c.documents.Revision == c.jobCommit {
 		c.warnAboutJobEdits(ctx, committed)
 		return false
 	}
-	if leftOut := c.changedFiles(ctx, committed, c.reader.Store.Clone.Uncommitted); len(leftOut) > 0 {
-		c.reader.Log.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
+	if leftOut := c.changedFiles(ctx, committed, c.store.Clone.Uncommitted); len(leftOut) > 0 {
+		c.log.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
 			"commit and push the changes, or preview them with gitopsctr plan --worktree",
 			wording.Some(leftOut, maxUncommitted), report.Abbreviate(head.Revision())).AsWarning())
 	}
 	branch := c.unpulledBranch(ctx)
 	if branch != "" {
-		c.reader.Log.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", c.reader.Environments.Remote, branch).AsWarning())
+		c.log.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", c.remote, branch).AsWarning())
 	}
 	return branch != ""
 }
@@ -58,11 +78,11 @@ func (c cloneReport) log(ctx context.Context) (unpulled bool) {
 // and missing files the result of a sparse checkout, so neither counts.
 func (c cloneReport) warnAboutJobEdits(ctx context.Context, committed *authored.Tree) {
 	modified := func(ctx context.Context, dirs []string) []string {
-		files, _ := c.reader.Store.Clone.Modified(ctx, dirs) // if Git cannot be used, only the documents are compared
+		files, _ := c.store.Clone.Modified(ctx, dirs) // if Git cannot be used, only the documents are compared
 		return files
 	}
 	edited := slices.DeleteFunc(c.changedFiles(ctx, committed, modified), func(file string) bool {
-		_, err := fs.Stat(c.reader.Work, file)
+		_, err := fs.Stat(c.work, file)
 		return err != nil
 	})
 	if len(edited) == 0 {
@@ -71,7 +91,7 @@ func (c cloneReport) warnAboutJobEdits(ctx context.Context, committed *authored.
 	e := report.Explain("%s changed in the job, but commit `%s` is used instead", report.Names(edited), report.Abbreviate(c.documents.Revision)).
 		Advising("commit and push the changes").
 		Advising("for an image tag, see \"Deploy an image that another job built\" in `docs/guides/recipes.md`")
-	c.reader.Log.Warn(e.Problem(report.Warning))
+	c.log.Warn(e.Problem(report.Warning))
 }
 
 // A changeLister returns the changed files of the worktree below some directories.
@@ -84,16 +104,16 @@ func (c cloneReport) changedFiles(ctx context.Context, committed *authored.Tree,
 
 // unpulledBranch returns the checked-out branch if the remote has newer commits on it, or "".
 func (c cloneReport) unpulledBranch(ctx context.Context) string {
-	if c.reader.Environments.Offline {
+	if c.offline {
 		return ""
 	}
-	branch := c.reader.Store.Clone.CurrentBranch()
-	heads, err := c.reader.Store.Remote.Branches(ctx, "")
+	branch := c.store.Clone.CurrentBranch()
+	heads, err := c.store.Remote.Branches(ctx, "")
 	if err != nil || heads[branch] == "" || heads[branch] == c.documents.Revision {
 		return ""
 	}
 	// A branch that was amended or rebased lacks the remote's commit too, but needs a push.
-	if behind, err := c.reader.precedes(ctx, c.documents.Revision, heads[branch]); err != nil || !behind {
+	if behind, err := precedes(ctx, c.store.History, c.documents.Revision, heads[branch]); err != nil || !behind {
 		return ""
 	}
 	return branch
@@ -101,18 +121,17 @@ func (c cloneReport) unpulledBranch(ctx context.Context) string {
 
 // changedDocuments returns the documents of the run that are edited, removed or new in the worktree.
 func (c cloneReport) changedDocuments(committed *authored.Tree) []string {
-	scope := c.builder.Scope
-	work := c.reader.Work
+	scope, work := c.scope, c.work
 	files := c.documents.Files()
 	// Runs with Stacks and promotions read the Environment and the Project from the commit. Other runs read them from the worktree, so
 	// they leave out no edit.
-	if c.documents.context != nil || c.builder.Promoting != nil {
+	if c.documents.HasProjectionContext() || c.promotes {
 		files = append(files, scope.Configuration.File, scope.Project.File)
 	}
 	changed := slices.DeleteFunc(files, func(file string) bool {
 		return !isEdited(work, committed, file)
 	})
-	if !c.builder.Request.Authored {
+	if !c.authored {
 		return changed
 	}
 	for _, dir := range authored.Collections(scope.Project.EnvironmentsPath, scope.Environment) {
@@ -180,15 +199,15 @@ func (c cloneReport) changedSources(ctx context.Context, list changeLister) []st
 	}
 	selected := map[string]bool{}
 	selectInputs(c.documents.Index, sources, selected)
-	if index := c.reader.worktreeIndex(ctx); index != nil { // new files are inputs only there
+	if index := c.worktreeIndex(ctx); index != nil { // new files are inputs only there
 		selectInputs(index, sources, selected)
 	}
 	return slices.DeleteFunc(changed, func(file string) bool { return !selected[file] })
 }
 
 // worktreeIndex indexes the worktree, or returns nil if it cannot be read.
-func (r *Reader) worktreeIndex(ctx context.Context) *source.Index {
-	live, err := r.Worktree(ctx)
+func (c clone) worktreeIndex(ctx context.Context) *source.Index {
+	live, err := c.list(ctx)
 	if err != nil {
 		return nil
 	}

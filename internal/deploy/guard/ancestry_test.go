@@ -1,0 +1,35 @@
+package guard
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+func TestALostCommitIsNotNewer(t *testing.T) {
+	t.Parallel()
+	remote := gittest.Bare(t)
+	tree := gittest.Input(t, remote, "", "mktree")
+	ours := gittest.Run(t, remote, "commit-tree", "-m", "ours", tree)
+	next := gittest.Run(t, remote, "commit-tree", "-m", "next", "-p", ours, tree)
+	gittest.Run(t, remote, "branch", "main", next)
+	for _, c := range []struct {
+		name, url, commit string
+		newer, fails      bool
+	}{
+		{name: "a newer commit", url: remote, commit: next, newer: true},
+		{name: "a lost commit", url: remote, commit: strings.Repeat("ab", 20)},
+		{name: "an unreadable remote", url: remote + "-gone", commit: next, fails: true},
+	} {
+		store, err := gitstate.Open(t.Context(), gitstate.Options{RemoteURL: c.url})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = store.Close() })
+		if newer, err := precedes(t.Context(), store.History, ours, c.commit); newer != c.newer || (err != nil) != c.fails {
+			t.Errorf("%s: precedes = %v, %v", c.name, newer, err)
+		}
+	}
+}
