@@ -20,7 +20,7 @@ import (
 
 // preview describes a draft for the approver of its job: the services, their releases, and the files and fields that return.
 func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *report.RollbackPreview {
-	p := &report.RollbackPreview{Target: d.builder.Target.Revision(), Reason: s.request.Reason, Publishes: len(d.change.Edits) > 0}
+	p := &report.RollbackPreview{Target: d.restoration.states.target.Revision(), Reason: s.request.Reason, Publishes: len(d.change.Edits) > 0}
 	action := report.EffectDeploy
 	if view.Gated() {
 		action = report.EffectPropose
@@ -60,7 +60,7 @@ func (s *steps) releaseSteps(ctx context.Context, namer *releasenotes.Namer, vie
 			before = then
 		}
 	}
-	for _, name := range d.builder.materialized {
+	for _, name := range d.restoration.units {
 		from, to := before.State.Unit(name), d.after.State.Unit(name)
 		if from == nil || to == nil {
 			continue
@@ -68,7 +68,7 @@ func (s *steps) releaseSteps(ctx context.Context, namer *releasenotes.Namer, vie
 		step := report.ReleaseStep{Unit: name, From: namer.Name(ctx, history.VersionOf(from.Unit)), To: namer.Name(ctx, history.VersionOf(to.Unit)),
 			Released: s.releaseTime(ctx, before, name), Begun: s.repeats != nil}
 		// Each environment that builds an image has its own digest. The step of the image's Unit stands for it.
-		if slices.ContainsFunc(selection.Desired(d.after.State, name).Artifacts, d.builder.restores) {
+		if slices.ContainsFunc(selection.Desired(d.after.State, name).Artifacts, d.restoration.units.has) {
 			step.From, step.To = step.From.Commit(), step.To.Commit()
 		}
 		steps = append(steps, step)
@@ -93,13 +93,13 @@ func (s *steps) releaseTime(ctx context.Context, view *environment.View, name st
 // effectIDs identifies the changes of a draft. An Artifact counts as a setting, because a new image may be the fix that the rollback would
 // remove. So may the version that a Unit still waits for. Such a Unit also has the ID of its desired version, which is all that remains
 // once the rollback has placed its hold.
-func (s *steps) effectIDs(ctx context.Context, view *environment.View, d draft) (ids []operation.EffectID) {
-	waiting := s.op.Apply.Waiting(ctx, view)
-	for _, name := range d.change.Units {
-		then, _ := history.Next(d.after, nil, name)
+func (op *Operation) effectIDs(ctx context.Context, view, after *environment.View, changed []string) (ids []operation.EffectID) {
+	waiting := op.Apply.Waiting(ctx, view)
+	for _, name := range changed {
+		then, _ := history.Next(after, nil, name)
 		var restored references.Record
-		if u := d.after.State.Unit(name); u != nil {
-			restored = d.after.Origins().References(ctx, u)
+		if u := after.State.Unit(name); u != nil {
+			restored = after.Origins().References(ctx, u)
 		}
 		from := func(now history.Version, read references.Record) operation.EffectID {
 			outputs := slices.DeleteFunc(slices.Concat(read, restored), func(ref *expression.Reference) bool { return ref.Kind != expression.FromReceipt })

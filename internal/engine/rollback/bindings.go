@@ -1,12 +1,7 @@
 package rollback
 
 import (
-	"cmp"
-	"fmt"
-	"slices"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -18,31 +13,37 @@ import (
 // A run without documents rebuilds the Units whose bindings name the Stack's current structural projection. So a rollback must
 // restore either the whole Stack or the bindings of the restored Units, or the next such run would undo it.
 
+// A binder derives the specs of the Stacks whose Units are restored.
+type binder struct {
+	states   *states
+	restored unitSet
+}
+
 // rebind returns the spec of the present Stack (is), with the bindings that its restored Units had in the earlier Stack (was).
 // It also restores the records of the Artifacts that those Units imported.
-func (b *Builder) rebind(is, was *observed.Root) *document.Node {
+func (b binder) rebind(is, was *observed.Root) *document.Node {
 	bindings := is.ActiveUnits()
 	imports := is.Spec.Get("resolvedArtifactImports")
 	for _, f := range bindings.Fields() {
 		name := is.Name + "/" + f.Key
 		old := was.Binding(f.Key)
-		if !b.restores(name) {
+		if !b.restored.has(name) {
 			continue
 		}
-		if b.translated[is.Name] {
+		if b.states.translated[is.Name] {
 			// Renames have altered the restored document, so the earlier binding does not fit it. Make up one that matches no
 			// projection, by using the document's own digest for both.
-			digest := document.NewString(b.historic.Unit(name).BindingDigest())
+			digest := document.NewString(b.states.historic.Unit(name).BindingDigest())
 			old = f.Value.With("desiredDigest", digest).With("sourceProjectionDigest", digest)
 		}
-		if b.current.Blocks[name] == "" && document.Equal(old.Get("desiredDigest"), f.Value.Get("desiredDigest")) {
+		if b.states.current.Blocks[name] == "" && document.Equal(old.Get("desiredDigest"), f.Value.Get("desiredDigest")) {
 			continue // the Unit has the earlier document already, and no pending change
 		}
-		if b.onlyFilesDiffer(is, was, f.Key) {
+		if b.states.onlyFilesDiffer(is, was, f.Key) {
 			old = stack.WithProvenance(old, is.ActiveProjection())
 		}
 		bindings = bindings.With(f.Key, stack.WithProvenance(f.Value, old).With("desiredDigest", old.Get("desiredDigest")))
-		for _, evidence := range b.historic.Unit(name).ImportEvidence() {
+		for _, evidence := range b.states.historic.Unit(name).ImportEvidence() {
 			if imports.Has(evidence.Key) {
 				imports = imports.With(evidence.Key, evidence.Value)
 			}
@@ -51,53 +52,13 @@ func (b *Builder) rebind(is, was *observed.Root) *document.Node {
 	return stack.WithBindings(is.Spec, bindings).With("resolvedArtifactImports", imports)
 }
 
-// replaceRoots writes the Stacks and templates that selectRoots chose into the tree. Each gets its earlier spec, or only
-// earlier bindings, and keeps its present metadata.
-func (b *Builder) replaceRoots(t tree) error {
-	now, then, err := b.roots()
-	if err != nil {
-		return err
-	}
-	put := func(is, was *observed.Root, spec *document.Node) error {
-		data, err := resource.Root{Kind: is.Kind, Metadata: is.Metadata, Spec: spec}.Encode(document.FormatOf(was.Path))
-		if err != nil {
-			return fmt.Errorf("%s %s: %w", was.Kind, was.Name, err)
-		}
-		delete(t, is.Path)
-		t.write(was.Path, data)
-		return nil
-	}
-	for _, name := range slices.Concat(b.stacks, b.rebound) {
-		is, was := now.Stack(name), cmp.Or(then.Stack(name), now.Stack(name))
-		var spec *document.Node
-		if slices.Contains(b.rebound, name) {
-			spec = b.rebind(is, was)
-		} else {
-			spec = b.withJoinedUnits(b.withPresentUIDs(was), is)
-		}
-		if err := put(is, was, spec); err != nil {
-			return err
-		}
-	}
-	for _, name := range b.templates {
-		is, was := now.Template(name), then.Template(name)
-		if err := put(is, was, was.Spec); err != nil {
-			return err
-		}
-	}
-	if len(b.stacks) > 0 {
-		t.copyFrom(b.Target, resource.ContextsPath)
-	}
-	return nil
-}
-
 // withPresentUIDs returns the earlier spec of a Stack, with the UIDs in its bindings updated. A Unit that was deleted or
 // recreated since the target is restored with another UID than it had then.
-func (b *Builder) withPresentUIDs(was *observed.Root) *document.Node {
+func (b binder) withPresentUIDs(was *observed.Root) *document.Node {
 	bindings := was.ActiveUnits()
 	changed := false
 	for _, f := range bindings.Fields() {
-		if uid := b.metadataOf(was.Name + "/" + f.Key).UID; uid != f.Value.Get("uid").Str() {
+		if uid := b.states.metadataOf(was.Name + "/" + f.Key).UID; uid != f.Value.Get("uid").Str() {
 			bindings = bindings.With(f.Key, f.Value.With("uid", document.NewString(uid)))
 			changed = true
 		}
@@ -110,9 +71,9 @@ func (b *Builder) withPresentUIDs(was *observed.Root) *document.Node {
 
 // withJoinedUnits adds the present bindings of the Units that have joined a Stack since the target to its earlier spec. They keep
 // running although that spec does not declare them.
-func (b *Builder) withJoinedUnits(spec *document.Node, is *observed.Root) *document.Node {
-	for _, name := range b.joined(is.Name) {
-		local := b.current.Unit(name).Metadata.Name
+func (b binder) withJoinedUnits(spec *document.Node, is *observed.Root) *document.Node {
+	for _, name := range b.states.joined(is.Name) {
+		local := b.states.current.Unit(name).Metadata.Name
 		binding := is.Binding(local)
 		spec = stack.WithBindings(spec, spec.Path("activeProjection", "units").With(local, binding))
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -13,35 +14,74 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// checkLeases refuses a rollback while the driver of a Unit that it covers may be running. A full rollback covers all.
-func (b *Builder) checkLeases(ctx context.Context, view *environment.View) error {
-	reasons, err := b.locks(ctx, view, func(unit string) bool { return !b.request.limited() || b.restores(unit) })
+// A lockTable has the leases of an environment, as they were read once. Its zero value has none.
+type lockTable struct {
+	inspector *leases.Inspector
+	view      *environment.View
+	leases    []*records.EffectLease
+}
+
+func readLocks(ctx context.Context, inspector *leases.Inspector, view *environment.View) (lockTable, error) {
+	all, err := inspector.List(ctx, view.Scope)
+	return lockTable{inspector: inspector, view: view, leases: all}, err
+}
+
+// check refuses a rollback while the driver of a Unit that it covers may be running.
+func (t lockTable) check(ctx context.Context, covers func(unit string) bool) error {
+	reasons, err := t.reasons(ctx, covers)
 	if err != nil || len(reasons) == 0 {
 		return err
 	}
 	return &leases.LeasedError{Reasons: reasons, Urgent: true}
 }
 
-// locks describes the leases that lock some Units, by Unit.
-func (b *Builder) locks(ctx context.Context, view *environment.View, covers func(unit string) bool) (map[string]reason.List, error) {
+// reasons describes the leases that lock some Units, by Unit.
+func (t lockTable) reasons(ctx context.Context, covers func(unit string) bool) (map[string]reason.List, error) {
 	reasons := map[string]reason.List{}
-	for _, l := range b.leases {
+	for _, l := range t.leases {
 		if !covers(l.QualifiedName) {
 			continue
 		}
-		ours, err := b.Runner.Leases.IsOurs(ctx, view.Desired, l)
+		ours, err := t.inspector.IsOurs(ctx, t.view.Desired, l)
 		if err != nil {
 			return nil, err
 		}
-		ended, err := b.Runner.Leases.EndedByReceipt(ctx, view.Desired, view.Observed, l)
+		ended, err := t.inspector.EndedByReceipt(ctx, t.view.Desired, t.view.Observed, l)
 		if err != nil {
 			return nil, err
 		}
-		if ours && !ended && !b.Runner.Leases.Replaceable(ctx, l) {
-			reasons[l.QualifiedName] = b.Runner.Leases.Reason(ctx, b.scope, l, "")
+		if ours && !ended && !t.inspector.Replaceable(ctx, l) {
+			reasons[l.QualifiedName] = t.inspector.Reason(ctx, t.view.Scope, l, "")
 		}
 	}
 	return reasons, nil
+}
+
+// checkKind refuses to restore a Unit whose kind has changed since the target. why is the reason that the Unit was
+// added to the rollback, or "" if the user requested it. now is nil for a deleted Unit.
+func checkKind(now, then *observed.Unit, why string) error {
+	if now == nil || now.Kind == then.Kind {
+		return nil
+	}
+	if why != "" {
+		why += ", so it is rolled back too"
+	}
+	return report.Explain("Unit `%s` is of kind %s now and was of kind %s then: a rollback would orphan its current resources",
+		then.Name, now.Kind, then.Kind).
+		Quoting(why).Advising("revert its document and `converge`, which deletes the present one first, or roll back other Units with %s", report.Option("unit")).Err()
+}
+
+// checkReturns refuses to bring back a marked Unit that is already torn down. Its deletion must be finalized first.
+func checkReturns(view *environment.View, name string) error {
+	now := view.State.Unit(name)
+	if now == nil || now.Metadata.Deletion == nil {
+		return nil
+	}
+	evidence, err := finalizer.Evidence(view.Observed, now)
+	if err != nil || evidence == nil {
+		return err
+	}
+	return fmt.Errorf("the Unit %s is already torn down; finish its deletion with converge, and then roll back", name)
 }
 
 // checkInventory checks that Units of the target can be deployed again. It refuses one that was being deleted, has an
@@ -74,31 +114,4 @@ func checkInventory(state *observed.State, units []string) error {
 		}
 	}
 	return nil
-}
-
-// checkKind refuses to restore a Unit whose kind has changed since the target. why is the reason that the Unit was
-// added to the rollback, or "" if the user requested it.
-func (b *Builder) checkKind(name, why string) error {
-	now, then := b.current.Unit(name), b.historic.Unit(name)
-	if now == nil || now.Kind == then.Kind {
-		return nil
-	}
-	if why != "" {
-		why += ", so it is rolled back too"
-	}
-	return report.Explain("Unit `%s` is of kind %s now and was of kind %s then: a rollback would orphan its current resources", name, now.Kind, then.Kind).
-		Quoting(why).Advising("revert its document and `converge`, which deletes the present one first, or roll back other Units with %s", report.Option("unit")).Err()
-}
-
-// checkReturns refuses to bring back a marked Unit that is already torn down. Its deletion must be finalized first.
-func (b *Builder) checkReturns(view *environment.View, name string) error {
-	now := b.current.Unit(name)
-	if now == nil || now.Metadata.Deletion == nil {
-		return nil
-	}
-	evidence, err := finalizer.Evidence(view.Observed, now)
-	if err != nil || evidence == nil {
-		return err
-	}
-	return fmt.Errorf("the Unit %s is already torn down; finish its deletion with converge, and then roll back", name)
 }

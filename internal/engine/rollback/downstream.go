@@ -81,7 +81,7 @@ func (op *Operation) explainDownstream(ctx context.Context, d draft, promoted *e
 
 // rolledBack describes a draft to the search in other environments.
 func (op *Operation) rolledBack(ctx context.Context, d draft) (r sourceenv.RolledBack, err error) {
-	r = sourceenv.RolledBack{Target: d.builder.Target.Revision(), Units: d.change.Units,
+	r = sourceenv.RolledBack{Target: d.restoration.states.target.Revision(), Units: d.change.Units,
 		Tracer: sourceenv.Reader{Store: op.Environments.Store, Emit: func(report.Event) {}}.NewTracer()}
 	r.Files = op.Apply.Builder.NewComparer()
 	r.CounterpartFinder = op.Apply.Builder.Trial().NewCounterpartFinder(ctx, "")
@@ -96,11 +96,11 @@ func (op *Operation) earlierRelease(ctx context.Context, rolledBack sourceenv.Ro
 	if err != nil {
 		return ""
 	}
-	b := op.Rollbacks.begin(promoted, Selection{Units: units, ToDesiredRevision: previous})
-	if _, err := op.rehearse(ctx, promoted, b); err != nil {
+	r, _, err := op.rehearse(ctx, promoted, Selection{Units: units, ToDesiredRevision: previous})
+	if err != nil {
 		return ""
 	}
-	then, err := rolledBack.Tracer.At(promoted.Environment, b.Target)
+	then, err := rolledBack.Tracer.At(promoted.Environment, r.states.target)
 	if err != nil {
 		return ""
 	}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -15,20 +17,21 @@ import (
 // leaves only a needless hold, which is easy to lift. The other order would leave a rollback that the next push
 // undoes.
 type holdPlacer struct {
-	op *Operation
-	// at and nonce identify the rollback in all its attempts.
-	at    time.Time
-	nonce string
+	store  *gitstate.Store
+	report operation.Reporter
+	// at, by and nonce identify the rollback in all its attempts.
+	at        time.Time
+	by, nonce string
 	// placed is the ID of the hold, "" until it is pushed.
 	placed string
 }
 
 // place pushes the hold, unless an earlier attempt did and nothing has changed since.
-func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Builder, c *publish.Change) error {
-	hold := h.signed(b.hold(c))
+func (h *holdPlacer) place(ctx context.Context, view *environment.View, r *Restoration, c *publish.Change) error {
+	hold := h.signed(r.hold(c))
 	when := ""
 	if view.Gated() {
-		tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
+		tree, err := h.store.Committer.BuildTree(view.Desired, c.Edits)
 		if err != nil {
 			return err
 		}
@@ -44,14 +47,14 @@ func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Build
 	}
 	h.placed = hold.ID()
 	// Lifting only the new hold would not release a service that has been rolled back before.
-	h.op.Report.HoldPlaced(hold, when, view.Holds.LiftCommandWith(hold, selection.OfState(view.State).WholeServices(hold.Units)))
+	h.report.HoldPlaced(hold, when, view.Holds.LiftCommandWith(hold, selection.OfState(view.State).WholeServices(hold.Units)))
 	return nil
 }
 
 // signed returns a hold with the time, the user and the nonce of the rollback, which its ID covers.
 func (h *holdPlacer) signed(hold holds.Hold) holds.Hold {
 	hold.At = h.at
-	hold.By = h.op.Runner.Controller.By
+	hold.By = h.by
 	hold.Nonce = h.nonce
 	return hold
 }
@@ -63,7 +66,7 @@ func (h *holdPlacer) withdraw(ctx context.Context, view *environment.View) error
 	if h.placed == "" || view.Gated() {
 		return nil
 	}
-	head, _, err := h.op.Environments.Store.Remote.Head(ctx, view.Refs.Desired)
+	head, _, err := h.store.Remote.Head(ctx, view.Refs.Desired)
 	if err != nil || head != view.Desired.Revision() {
 		return err
 	}
@@ -71,14 +74,14 @@ func (h *holdPlacer) withdraw(ctx context.Context, view *environment.View) error
 }
 
 // hold returns the hold that protects the rollback.
-func (b *Builder) hold(c *publish.Change) holds.Hold {
-	unchanged := slices.DeleteFunc(slices.Clone(b.materialized), func(name string) bool { return slices.Contains(c.Units, name) })
-	return holds.Hold{Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Reason: b.request.Reason,
-		Units: c.Units, Unchanged: unchanged, AddedProducers: b.producersByReader()}
+func (r *Restoration) hold(c *publish.Change) holds.Hold {
+	unchanged := slices.DeleteFunc(slices.Clone(r.units), func(name string) bool { return slices.Contains(c.Units, name) })
+	return holds.Hold{Environment: r.environment, From: r.states.head.Revision(), Target: r.states.target.Revision(),
+		Reason: r.reason, Units: c.Units, Unchanged: unchanged, AddedProducers: producersByReader(r.states.current, r.producers)}
 }
 
 // preview returns the view that the rollback and its hold would give. It is used to compare the restored values with
 // the live ones.
-func (b *Builder) preview(ctx context.Context, view *environment.View, c *publish.Change) (*environment.View, error) {
-	return view.WithHolds(view.Holds.With(b.hold(c))).AfterEdits(ctx, c.Edits, c.Message)
+func (r *Restoration) preview(ctx context.Context, view *environment.View, c *publish.Change) (*environment.View, error) {
+	return view.WithHolds(view.Holds.With(r.hold(c))).AfterEdits(ctx, c.Edits, c.Message)
 }

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -20,13 +21,13 @@ import (
 // release would stay live. A producer that is rolled back too may copy or rebuild the image, so it is rehearsed first. If the answer
 // is unknown, the rollback proceeds.
 type imageCheck struct {
-	op *Operation
+	runner *runner.Executor
+	// emit logs the start of a rehearsal, which may take minutes.
+	emit func(report.Event)
 	// preview is set for a dry run or a plan, which builds nothing and only warns.
 	preview bool
 	// rehearsals caches the results by the blob ID of the producer's document, also for a rollback that loses a race.
 	rehearsals map[string]rehearsal
-	// warnings are those of the last call of run.
-	warnings []report.Problem
 }
 
 // A rehearsal is the result of driver.Rehearser.
@@ -44,34 +45,35 @@ type pinnedImage struct {
 // lookupTimeout bounds the time for which unreachable registries delay a rollback.
 const lookupTimeout = 20 * time.Second
 
-// run checks the images that the Units have in restored, the state after the rollback, and not in the view.
-func (c *imageCheck) run(ctx context.Context, view *environment.View, restored *observed.State) error {
-	c.warnings = nil
+// run checks the images that the Units have in restored, the state after the rollback, and not in the view. It returns a warning for
+// each missing image that is no reason to refuse.
+func (c imageCheck) run(ctx context.Context, view *environment.View, restored *observed.State) (warnings []report.Problem, _ error) {
 	var refusals []error
 	for _, image := range c.missingImages(ctx, view.State, restored) {
 		producers := pendingPublishers(restored, image.unit)
 		if takesNewBuild(restored, image.unit, producers) {
-			c.warn(image, "it will be built again, and may get another digest")
+			warnings = append(warnings, image.warning("it will be built again, and may get another digest"))
 			continue
 		}
 		if c.preview {
-			c.warn(image, "the rollback will be refused unless it can copy or rebuild that digest")
+			warnings = append(warnings, image.warning("the rollback will be refused unless it can copy or rebuild that digest"))
 			continue
 		}
 		switch restores, err := c.restores(ctx, view, restored, producers, image.uri); {
 		case restores:
 		case err != nil:
-			c.warn(image, "this job could not check whether the rollback restores it: "+c.op.Runner.Masker.String(err.Error()))
+			cause := c.runner.Masker.String(err.Error())
+			warnings = append(warnings, image.warning("this job could not check whether the rollback restores it: "+cause))
 		default:
 			refusals = append(refusals, image.refusal(producers))
 		}
 	}
-	return errors.Join(append(refusals, ctx.Err())...)
+	return warnings, errors.Join(append(refusals, ctx.Err())...)
 }
 
 // missingImages returns the newly pinned images that are known to be gone.
-func (c *imageCheck) missingImages(ctx context.Context, now, restored *observed.State) (images []pinnedImage) {
-	if c.op.Runner.Images == nil {
+func (c imageCheck) missingImages(ctx context.Context, now, restored *observed.State) (images []pinnedImage) {
+	if c.runner.Images == nil {
 		return nil
 	}
 	for _, name := range restored.Names() {
@@ -91,7 +93,7 @@ func (c *imageCheck) missingImages(ctx context.Context, now, restored *observed.
 	group.SetLimit(8)
 	for i := range images {
 		group.Go(func() error {
-			exists, err := c.op.Runner.Images.Has(ctx, images[i].uri)
+			exists, err := c.runner.Images.Has(ctx, images[i].uri)
 			images[i].gone = err == nil && !exists
 			return nil
 		})
@@ -133,13 +135,13 @@ func takesNewBuild(restored *observed.State, unit string, producers []string) bo
 }
 
 // restores reports whether one of the producers would publish the digest of an image. After an error that is unknown.
-func (c *imageCheck) restores(ctx context.Context, view *environment.View, restored *observed.State, producers []string, uri string) (bool, error) {
+func (c imageCheck) restores(ctx context.Context, view *environment.View, restored *observed.State, producers []string, uri string) (bool, error) {
 	var errs []error
 	for _, name := range producers {
 		blob := restored.Unit(name).Blob
 		result, known := c.rehearsals[blob]
 		if !known {
-			c.op.Report.Emit(report.Notef("IMAGE", "%s is gone from its registry; checking whether %s gives it again", uri, name))
+			c.emit(report.Notef("IMAGE", "%s is gone from its registry; checking whether %s gives it again", uri, name))
 			result.digest, result.err = c.rehearse(ctx, view, restored, name)
 			c.rehearsals[blob] = result
 		}
@@ -152,17 +154,18 @@ func (c *imageCheck) restores(ctx context.Context, view *environment.View, resto
 	return false, errors.Join(errs...)
 }
 
-func (c *imageCheck) rehearse(ctx context.Context, view *environment.View, restored *observed.State, name string) (string, error) {
-	session, err := c.op.Runner.NewSession(view)
+func (c imageCheck) rehearse(ctx context.Context, view *environment.View, restored *observed.State, name string) (string, error) {
+	session, err := c.runner.NewSession(view)
 	if err != nil {
 		return "", err
 	}
 	return session.Rehearse(ctx, view.WithState(restored), name)
 }
 
-func (c *imageCheck) warn(image pinnedImage, consequence string) {
+// warning returns the warning about a missing image.
+func (image pinnedImage) warning(consequence string) report.Problem {
 	e := report.Explain("this Unit needs `%s`, which is gone from its registry", image.uri).Quoting(consequence)
-	c.warnings = append(c.warnings, e.UnitProblem(report.Warning, image.unit))
+	return e.UnitProblem(report.Warning, image.unit)
 }
 
 // refusal returns the error for an image that none of the producers restores.

@@ -15,57 +15,57 @@ import (
 
 // restorePromoted resets the restored Units in the record of promoted Units to the commits that they had at the
 // target. Otherwise a run without documents would deploy the newer commits again once the hold is lifted.
-func (b *Builder) restorePromoted(t tree) error {
+func (b treeBuilder) restorePromoted() error {
 	// Keep the present promotion's reviewed plan. Restoring the target's plan would let it approve a second deployment.
-	t.replace(b.Head, promotionrecord.PlanPath)
-	record, err := origin.RecordsAt(b.Head).Promoted()
+	b.tree.replace(b.states.head, promotionrecord.PlanPath)
+	record, err := origin.RecordsAt(b.states.head).Promoted()
 	if record == nil {
 		return err
 	}
-	earlier, err := origin.RecordsAt(b.Target).Promoted()
+	earlier, err := origin.RecordsAt(b.states.target).Promoted()
 	if err != nil {
 		return err
 	}
-	record.Restore(earlier, b.materialized)
+	record.Restore(earlier, b.chosen.units)
 	for name, data := range b.derived {
-		t.write(references.Path(name), data)
+		b.tree.write(references.Path(name), data)
 	}
 	data, err := record.Encode()
-	t.write(promotionrecord.Path, data)
+	b.tree.write(promotionrecord.Path, data)
 	return err
 }
 
 // deriveRecords reconstructs the reference records that the target lacks, as a target from an older release may. Such a
 // record lists the references that a Unit's values came from. Under `promote: proven`, a restored Unit without one would get
-// no new values from its producers until it is promoted again.
-func (b *Builder) deriveRecords(ctx context.Context, view *environment.View) (err error) {
-	b.derived = map[string][]byte{}
-	if !origin.RecordsAt(b.Head).Proven() {
-		return nil
+// no new values from its producers until it is promoted again. The records are returned encoded, by Unit.
+func deriveRecords(ctx context.Context, view *environment.View, s *states, restored unitSet) (derived map[string][]byte, err error) {
+	if !origin.RecordsAt(s.head).Proven() {
+		return nil, nil
 	}
-	for _, name := range b.materialized {
-		u := b.historic.Unit(name)
-		if b.files.BlobID(references.Path(name)) != "" || len(u.Producers())+len(u.ExternalProducers()) == 0 {
+	derived = map[string][]byte{}
+	for _, name := range restored {
+		u := s.historic.Unit(name)
+		if s.files.BlobID(references.Path(name)) != "" || len(u.Producers())+len(u.ExternalProducers()) == 0 {
 			continue
 		}
-		if record := view.ExactReferences(ctx, b.atTarget, u); record != nil {
-			if b.derived[name], err = record.Encode(u.Spec); err != nil {
-				return err
+		if record := view.ExactReferences(ctx, s.atTarget, u); record != nil {
+			if derived[name], err = record.Encode(u.Spec); err != nil {
+				return nil, err
 			}
 		}
 	}
-	return nil
+	return derived, nil
 }
 
 // onlyFilesDiffer reports whether a restored Unit differs from its present declaration only in its source files, and
 // the record of promoted Units pins those. Such a Unit can stay bound to the present Stack, and keeps receiving new
 // values from its producers.
-func (b *Builder) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
+func (s *states) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
 	declared := func(root *observed.Root) *document.Node {
 		return root.ProjectedUnits().Get(unit)
 	}
 	now, then := declared(is), declared(was)
-	if !origin.RecordsAt(b.Head).Proven() || b.translated[is.Name] {
+	if !origin.RecordsAt(s.head).Proven() || s.translated[is.Name] {
 		return false
 	}
 	if !stack.IsBound(was.Spec, unit) || !stack.IsActive(is.Spec) {

@@ -8,8 +8,10 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -24,36 +26,52 @@ func (e *undeployedError) Error() string {
 		"choose a revision that history --complete lists for your selection", report.Abbreviate(e.target), e.observedRef, e.unit)
 }
 
-// proveService sets b.proof to an observed commit at which the given Units and their producers were deployed. Other
-// Units need not have been.
-func (b *Builder) proveService(ctx context.Context, view *environment.View, units []string) (err error) {
-	needed := selection.OfState(b.atTarget).WithProducers(units)
-	if b.proof, err = b.prove(ctx, view, needed); err != nil {
-		return err
+// A prover searches the observed branch of a view for the proof of a target.
+type prover struct {
+	store  *gitstate.Store
+	view   *environment.View
+	target *observed.State
+}
+
+// A proof is an observed commit at which Units of the target were deployed.
+type proof struct {
+	// commit is "" if none of the Units has a driver run.
+	commit string
+	// whole is set if it covers all Units, and not only the selected ones and their producers.
+	whole bool
+}
+
+// A deploymentCheck is wasDeployed for the present name of a Unit.
+type deploymentCheck func(unit string) (bool, error)
+
+// proveService returns the proof that the given Units and their producers were deployed. Other Units need not have been.
+func (p prover) proveService(ctx context.Context, units []string) (proof, error) {
+	commit, err := p.prove(ctx, selection.OfState(p.target).WithProducers(units))
+	if err != nil {
+		return proof{}, err
 	}
-	if checkInventory(b.atTarget, b.atTarget.Names()) != nil {
-		return nil //nolint:nilerr // the problem is in a Unit that is not needed; it only rules out a proof of the whole state
+	if checkInventory(p.target, p.target.Names()) != nil {
+		//nolint:nilerr // the problem is in a Unit that is not needed; it only rules out a proof of the whole state
+		return proof{commit: commit}, nil
 	}
 	// If the whole state was deployed, the commit message names that proof instead, as the Python implementation
 	// does.
-	whole, err := b.prove(ctx, view, b.atTarget.Names())
+	whole, err := p.prove(ctx, p.target.Names())
 	if _, partial := errors.AsType[*undeployedError](err); partial {
-		return nil
+		return proof{commit: commit}, nil
 	}
-	b.proof = whole
-	b.provenWhole = true
-	return err
+	return proof{commit: whole, whole: true}, err
 }
 
-// wasDeployed reports whether one Unit's document at the target was ever deployed.
-func (b *Builder) wasDeployed(ctx context.Context, view *environment.View, unit string) (bool, error) {
-	if b.provenWhole {
+// wasDeployed reports whether one Unit's document at the target was ever deployed. known may save the search.
+func (p prover) wasDeployed(ctx context.Context, known proof, unit string) (bool, error) {
+	if known.whole {
 		return true, nil
 	}
-	if checkInventory(b.atTarget, []string{unit}) != nil {
+	if checkInventory(p.target, []string{unit}) != nil {
 		return false, nil //nolint:nilerr // such a document cannot be restored
 	}
-	_, err := b.prove(ctx, view, []string{unit})
+	_, err := p.prove(ctx, []string{unit})
 	if _, undeployed := errors.AsType[*undeployedError](err); undeployed {
 		return false, nil
 	}
@@ -65,20 +83,20 @@ func (b *Builder) wasDeployed(ctx context.Context, view *environment.View, unit 
 
 // prove returns the newest observed commit with valid Receipts for Units of the target, or an *undeployedError. It returns "" if no
 // driver deploys any of them.
-func (b *Builder) prove(ctx context.Context, view *environment.View, units []string) (string, error) {
-	if err := checkInventory(b.atTarget, units); err != nil {
+func (p prover) prove(ctx context.Context, units []string) (string, error) {
+	if err := checkInventory(p.target, units); err != nil {
 		return "", err
 	}
-	reconciled := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !b.atTarget.Unit(name).Reconciles() })
+	reconciled := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !p.target.Unit(name).Reconciles() })
 	if len(reconciled) == 0 {
 		return "", nil
 	}
-	proof, err := history.New(b.Store, view.State, view.Cache).Prove(ctx, b.atTarget.Desired, reconciled, history.Artifacts)
+	found, err := history.New(p.store, p.view.State, p.view.Cache).Prove(ctx, p.target.Desired, reconciled, history.Artifacts)
 	if err != nil {
 		return "", err
 	}
-	if proof.Commit != nil {
-		return proof.Commit.Revision(), nil
+	if found.Commit != nil {
+		return found.Commit.Revision(), nil
 	}
-	return "", &undeployedError{target: b.Target.Revision(), observedRef: b.scope.Refs.Observed, unit: cmp.Or(proof.Missing, reconciled[0])}
+	return "", &undeployedError{target: p.target.Desired.Revision, observedRef: p.view.Refs.Observed, unit: cmp.Or(found.Missing, reconciled[0])}
 }

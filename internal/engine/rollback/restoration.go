@@ -2,16 +2,16 @@ package rollback
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/records"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -28,93 +28,43 @@ type Selection struct {
 // limited reports whether the selection names Units or Stacks.
 func (s Selection) limited() bool { return len(s.Units)+len(s.Stacks) > 0 }
 
-// A Preparer makes the Builder of a new rollback, or of one that a gate replays.
+// A Preparer makes the Restoration of a new rollback, or of one that a gate replays.
 type Preparer struct {
 	Store *gitstate.Store
 	// Runner reads the leases.
 	Runner *runner.Executor
 }
 
-// A Builder builds the change of one rollback. It has the present desired state, the earlier one to restore (the
-// target), the Units to restore, and the proof that they were once deployed.
-type Builder struct {
-	Preparer
-	scope   *environment.Scope
-	request Selection
-	// Head is the present desired state, Target the historic one.
-	Head, Target *gitstate.Snapshot
-	// current is the state at Head. atTarget is the state at Target, with the names that its Units had then.
-	current, atTarget *observed.State
-	// files and historic are the tree and the state of the target, with its Units under their present names.
-	files    *gitstate.Snapshot
-	historic *observed.State
-	// renames maps the names at the target to the present ones.
-	renames references.Renames
-	// translated has the Stacks with a Unit that was renamed since the target, or that refers to a renamed Unit.
-	translated map[string]bool
-	// stacks and templates are those that get their earlier documents. A full rollback lists them only if regrouped is set;
-	// otherwise it restores them all with the rest of the tree.
-	stacks, templates []string
-	// rebound are the Stacks of restored Units that keep their present document and only get new bindings.
-	rebound []string
-	// materialized are the Units whose documents are taken from history, sorted.
-	materialized []string
+// A Restoration is the finished decision of one rollback: the target, the Units and Stacks to restore from it, and the proof that they
+// were once deployed. Its methods derive the commit, the hold and the messages, and none of them changes it.
+type Restoration struct {
+	environment, reason string
+	states              *states
+	choice
 	// derived has the encoded results of deriveRecords, by Unit.
 	derived map[string][]byte
-	// leftOut are the Units that the rollback cannot cover, each with the reason. They keep their documents, or stay deleted.
-	leftOut map[string]omission
-	// producers are the producers of Artifacts that the rollback adds to the request, and skippedProducers the warnings about those that it
-	// cannot restore.
-	producers        []selection.Addition
-	skippedProducers []report.Problem
-	// leases are those of the environment. Only Prepare reads them.
-	leases []*records.EffectLease
-	// replayed is the rollback that Replay builds again, and otherwise nil.
-	replayed *RecordedRollback
-	// regrouped is set in a full rollback if Stacks, templates or Units of Stacks were added or removed since the
-	// target, or Units were renamed. The Stacks are then restored one by one.
-	regrouped bool
-	// proof is the observed commit at which the target was clean, "" if none of its Units has a driver run. provenWhole is set if it
-	// covers all Units, and not only the selected ones and their producers.
-	proof       string
-	provenWhole bool
-}
-
-func (m Preparer) begin(view *environment.View, r Selection) *Builder {
-	return &Builder{Preparer: m, scope: view.Scope, request: r, Head: view.Desired, current: view.State, leftOut: map[string]omission{}}
 }
 
 // Prepare chooses the Units to restore, and checks that the target is a clean earlier state (docs/spec/git.md).
-func (m Preparer) Prepare(ctx context.Context, view *environment.View, r Selection) (_ *Builder, err error) {
-	b := m.begin(view, r)
-	if b.leases, err = b.Runner.Leases.List(ctx, b.scope); err != nil {
+func (m Preparer) Prepare(ctx context.Context, view *environment.View, s Selection) (*Restoration, error) {
+	locks, err := readLocks(ctx, m.Runner.Leases, view)
+	if err != nil {
 		return nil, err
 	}
-	if err := b.choose(ctx, view); err != nil {
+	r, err := m.choose(ctx, view, s, locks, nil)
+	if err != nil {
 		return nil, err
 	}
-	if err := b.checkLeases(ctx, view); err != nil {
+	if err := locks.check(ctx, r.covers); err != nil {
 		return nil, err
 	}
-	return b, b.checkSources(ctx)
+	if err := checkSources(ctx, m.Store, r.states, r.units); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
-// choose reads the target, and selects the Units, Stacks and templates to restore.
-func (b *Builder) choose(ctx context.Context, view *environment.View) error {
-	if err := b.openTarget(ctx, view); err != nil {
-		return err
-	}
-	selectUnits := b.selectAll
-	if b.request.limited() {
-		selectUnits = b.selectRequested
-	}
-	if err := selectUnits(ctx, view); err != nil {
-		return err
-	}
-	return b.deriveRecords(ctx, view)
-}
-
-// A RecordedRollback rollback is one that the message of a candidate describes.
+// A RecordedRollback is a rollback that the message of a candidate describes.
 type RecordedRollback struct {
 	Selection
 	// Restored are all Units that it took from the target. A replay adds no other producers, so its result depends neither on the present
@@ -124,42 +74,69 @@ type RecordedRollback struct {
 
 // Replay returns the edits of a recorded rollback. Package changegate compares them with a candidate. Leases are not checked, because they do
 // not affect the edits.
-func (m Preparer) Replay(ctx context.Context, view *environment.View, r RecordedRollback) ([]gitstate.Edit, error) {
-	b := m.begin(view, r.Selection)
-	b.replayed = &r
-	if err := b.choose(ctx, view); err != nil {
+func (m Preparer) Replay(ctx context.Context, view *environment.View, recorded RecordedRollback) ([]gitstate.Edit, error) {
+	r, err := m.choose(ctx, view, recorded.Selection, lockTable{}, &recorded)
+	if err != nil {
 		return nil, err
 	}
-	c, err := b.Change()
+	c, err := r.Change()
 	if err != nil {
 		return nil, err
 	}
 	return c.Edits, nil
 }
 
-// openTarget loads the target commit from the history of the desired branch.
-func (b *Builder) openTarget(ctx context.Context, view *environment.View) error {
-	s := b.scope
-	full, err := b.Store.ResolveIn(ctx, b.Head.Revision(), b.request.ToDesiredRevision)
+// choose reads the target, and selects the Units, Stacks and templates to restore. locks and replayed limit the producers that it adds;
+// see producerFinder.
+func (m Preparer) choose(ctx context.Context, view *environment.View, s Selection, locks lockTable,
+	replayed *RecordedRollback) (*Restoration, error) {
+	states, err := openStates(ctx, m.Store, view, s.ToDesiredRevision)
 	if err != nil {
-		return fmt.Errorf("the revision to roll back to: %w; choose previous, a pushed tag or commit that %s ran, or a commit of %s",
-			err, s.Environment, s.Refs.Desired)
+		return nil, err
 	}
-	if full == b.Head.Revision() {
-		return fmt.Errorf("%s is the present head of %s: there is nothing to roll back; choose an earlier commit",
-			report.Abbreviate(full), s.Refs.Desired)
+	selector := selector{
+		view:      view,
+		states:    states,
+		prover:    prover{store: m.Store, view: view, target: states.atTarget},
+		producers: producerFinder{store: m.Store, view: view, states: states, locks: locks, replayed: replayed},
 	}
-	if b.Target, err = b.Store.SourceSnapshot(ctx, full); err != nil {
-		return err
-	}
-	b.atTarget, err = observed.Load(observed.Plane{Ref: s.Refs.Desired, Revision: full, Tree: b.Target}, view.State.Observed, view.Cache)
+	chosen, err := selector.choose(ctx, s)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return b.translate(ctx, view.Cache)
+	derived, err := deriveRecords(ctx, view, states, chosen.units)
+	if err != nil {
+		return nil, err
+	}
+	return &Restoration{environment: view.Environment, reason: s.Reason, states: states, choice: chosen, derived: derived}, nil
 }
 
-// requested returns the selected Units, sorted and without duplicates.
-func (b *Builder) requested() []string {
-	return slices.Compact(slices.Sorted(slices.Values(b.request.Units)))
+// Change builds the rollback's commit.
+func (r *Restoration) Change() (*publish.Change, error) {
+	edits, err := buildEdits(r.states, r.choice, r.derived)
+	if err != nil {
+		return nil, err
+	}
+	var changed []string
+	for _, u := range publish.Units(r.states.head, edits) {
+		changed = append(changed, u.Unit)
+	}
+	for _, name := range r.units {
+		_, blocked := r.states.current.Blocks[name]
+		dropsPendingChange := blocked && !r.states.staysMarked(name, r.units)
+		if dropsPendingChange && !slices.Contains(changed, name) { // its document stays as it is
+			changed = append(changed, name)
+		}
+	}
+	slices.Sort(changed)
+	return &publish.Change{Operation: publish.RollBack, Context: r.Provenance(), Message: r.message().String(), Edits: edits, Units: changed}, nil
+}
+
+// deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.
+func (r *Restoration) deployment(t environment.Target, restored *observed.State) *operation.Deployment {
+	d := &operation.Deployment{Request: apply.Request{Target: t}, Restored: r.units, ResumeScope: workset.Finishing(r.units...)}
+	if r.partial() {
+		d.Units = selection.OfState(restored).Deployment(r.units)
+	}
+	return d
 }

@@ -4,6 +4,10 @@
 //
 // The earlier commit is called the target, and it must have been deployed successfully. In this package, the variables
 // "then" and "was" refer to the target, and "now" and "is" to the present state.
+//
+// Each step returns a finished value. openStates reads the present state and the target. A selector turns the request into a choice of
+// Units and Stacks, and the two make a Restoration. A treeBuilder derives its files. With the results of the remaining checks it becomes
+// a draft, which is planned or published. The deciding steps return their warnings, and steps.go logs them.
 package rollback
 
 import (
@@ -21,7 +25,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // An Operation rolls environments back.
@@ -116,13 +119,4 @@ func (op *Operation) Rollback(ctx context.Context, r Request) (operation.Outcome
 		return s.plan(ctx, view, d)
 	}
 	return s.concludeDry(ctx, run, view, d)
-}
-
-// deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.
-func (b *Builder) deployment(t environment.Target, restored *observed.State) *operation.Deployment {
-	d := &operation.Deployment{Request: apply.Request{Target: t}, Restored: b.materialized, ResumeScope: workset.Finishing(b.materialized...)}
-	if b.request.limited() {
-		d.Units = selection.OfState(restored).Deployment(b.materialized)
-	}
-	return d
 }

@@ -18,10 +18,10 @@ import (
 // have been revoked.
 type olderSecrets map[string][]string
 
-func (op *Operation) findOlderSecrets(ctx context.Context, b *Builder) olderSecrets {
+func (op *Operation) findOlderSecrets(ctx context.Context, r *Restoration) olderSecrets {
 	found := olderSecrets{}
-	for _, name := range b.materialized {
-		if files := op.changedSopsFiles(ctx, b.historic.Unit(name), b.current.Unit(name)); len(files) > 0 {
+	for _, name := range r.units {
+		if files := op.changedSopsFiles(ctx, r.states.historic.Unit(name), r.states.current.Unit(name)); len(files) > 0 {
 			found[name] = files
 		}
 	}
@@ -81,19 +81,17 @@ func (s olderSecrets) facts() (facts []report.Fact) {
 	return facts
 }
 
-// warnAboutSecrets adds a warning to the result of each Unit that gets older secrets.
-func (op *Operation) warnAboutSecrets(view *environment.View, older olderSecrets, results []report.UnitResult) {
-	for i := range results {
-		if r := &results[i]; len(older[r.Unit]) > 0 {
-			e := report.Explain("the rollback restores older SOPS secrets from %s", report.AllNames(older[r.Unit])).Advising("check that they are still valid")
-			if view.Promotions().Proven() {
-				settings := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Units: []string{r.Unit}, Settings: true,
-					Flags: []string{"--lift-hold"}, Converges: true}
-				e = e.Advising("to deploy the present ones with the restored code, lift the hold and promote only the settings").
-					Hinting("the command for both is: %s", settings.Command())
-			}
-			r.AddWarning(e)
-			op.Report.Emit(report.Notef("WARN", "%s: %s", r.Unit, e))
-		}
+// warning returns the warning about the older secrets of a Unit, or nil if it gets none.
+func (s olderSecrets) warning(view *environment.View, unit string) *report.Explanation {
+	if len(s[unit]) == 0 {
+		return nil
 	}
+	e := report.Explain("the rollback restores older SOPS secrets from %s", report.AllNames(s[unit])).Advising("check that they are still valid")
+	if !view.Promotions().Proven() {
+		return e
+	}
+	settings := remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Units: []string{unit}, Settings: true,
+		Flags: []string{"--lift-hold"}, Converges: true}
+	return e.Advising("to deploy the present ones with the restored code, lift the hold and promote only the settings").
+		Hinting("the command for both is: %s", settings.Command())
 }

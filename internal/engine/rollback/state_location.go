@@ -11,25 +11,25 @@ import (
 
 // checkStates refuses a rollback that would give a Unit another Terraform state than that of its last successful deployment. A state that
 // was moved usually leaves a copy behind. The rollback would succeed against that copy, and leave the newer resources unmanaged.
-func (op *Operation) checkStates(ctx context.Context, b *Builder) error {
+func (op *Operation) checkStates(ctx context.Context, r *Restoration) error {
 	var errs []error
-	for _, name := range b.materialized {
-		errs = append(errs, op.checkState(ctx, b, name))
+	for _, name := range r.units {
+		errs = append(errs, op.checkState(ctx, r, name))
 	}
 	return errors.Join(errs...)
 }
 
-func (op *Operation) checkState(ctx context.Context, b *Builder, name string) error {
-	restored := b.historic.Unit(name)
-	if b.current.Unit(name) == nil || !op.Runner.Drivers.Capabilities(restored.Kind).Stateful {
+func (op *Operation) checkState(ctx context.Context, r *Restoration, name string) error {
+	restored := r.states.historic.Unit(name)
+	if r.states.current.Unit(name) == nil || !op.Runner.Drivers.Capabilities(restored.Kind).Stateful {
 		return nil
 	}
-	receipt, _ := b.current.LastReceipt(name) // an invalid one names no state
+	receipt, _ := r.states.current.LastReceipt(name) // an invalid one names no state
 	if receipt == nil || receipt.UnitBlob == restored.Blob {
 		return nil
 	}
-	then := op.stateOf(ctx, b, restored.Unit)
-	now := op.stateOf(ctx, b, op.Environments.UnitAt(ctx, receipt.DesiredRevision, receipt.Subject.QualifiedName))
+	then := op.stateOf(ctx, r.environment, restored.Unit)
+	now := op.stateOf(ctx, r.environment, op.Environments.UnitAt(ctx, receipt.DesiredRevision, receipt.Subject.QualifiedName))
 	part := then.Location.Difference(now.Location)
 	if part == "" {
 		return nil
@@ -43,11 +43,11 @@ func (op *Operation) checkState(ctx context.Context, b *Builder, name string) er
 }
 
 // stateOf returns the state of a version of a Unit, which may be nil. An unknown state has no location, and so stops no rollback.
-func (op *Operation) stateOf(ctx context.Context, b *Builder, u *resource.Unit) driver.Claim {
+func (op *Operation) stateOf(ctx context.Context, environment string, u *resource.Unit) driver.Claim {
 	if u == nil {
 		return driver.Claim{}
 	}
-	analysis, err := op.Analyzer.AnalyzeDesired(ctx, b.scope.Environment, b.scope.Environment, u)
+	analysis, err := op.Analyzer.AnalyzeDesired(ctx, environment, environment, u)
 	if err != nil || analysis.Claim == nil {
 		return driver.Claim{}
 	}

@@ -37,8 +37,8 @@ type steps struct {
 
 // A draft is a rollback that is built on one view and not published.
 type draft struct {
-	builder *Builder
-	change  *publish.Change
+	restoration *Restoration
+	change      *publish.Change
 	// after is the view with the change.
 	after *environment.View
 	// advised is after with the holds that its warnings may offer to lift.
@@ -63,9 +63,10 @@ type publication struct {
 func (op *Operation) newSteps(r Request, view *environment.View, repeats *holds.Rollback, start time.Time) *steps {
 	return &steps{
 		op: op, request: r, start: start, repeats: repeats, asksToDeploy: r.ConfirmsDeployment && !view.Gated(),
-		hold:   holdPlacer{op: op, at: start, nonce: cmp.Or(r.SharedID, rand.Text())},
+		hold: holdPlacer{store: op.Environments.Store, report: op.Report,
+			at: start, by: op.Runner.Controller.By, nonce: cmp.Or(r.SharedID, rand.Text())},
 		warn:   warner{report: op.Report, logged: map[string]bool{}},
-		images: imageCheck{op: op, preview: r.previews(), rehearsals: map[string]rehearsal{}},
+		images: imageCheck{runner: op.Runner, emit: op.Report.Emit, preview: r.previews(), rehearsals: map[string]rehearsal{}},
 	}
 }
 
@@ -75,13 +76,7 @@ func (s *steps) build(ctx context.Context, view *environment.View) (draft, error
 	if err != nil {
 		return draft{}, err
 	}
-	restored := d.after.State
-	d.advised = d.after.WithHolds(nil)
-	if placesHold := !s.request.previews() && !view.Gated(); placesHold {
-		earlier := view.Holds.After(holds.Lift{IDs: []string{s.hold.placed}}) // an attempt replaces the hold of the one before
-		d.advised = d.after.WithHolds(earlier.With(s.hold.signed(d.builder.hold(d.change))))
-	}
-	s.warn.announce(d.builder, d.advised, d.change.Units)
+	s.warn.announce(d.restoration, d.advised, d.change.Units)
 	s.warn.problems(d.notices)
 	if !s.asksToDeploy {
 		return d, nil
@@ -90,63 +85,83 @@ func (s *steps) build(ctx context.Context, view *environment.View) (draft, error
 	if err != nil {
 		return draft{}, err
 	}
-	actions, err := s.op.Converge.PossibleActions(view, restored, selection)
+	actions, err := s.op.Converge.PossibleActions(view, d.after.State, selection)
 	d.change.Actions = append(d.change.Actions, actions...)
 	return d, err
 }
 
 // selection returns the Units of the converge that would deploy a draft.
 func (s *steps) selection(ctx context.Context, view *environment.View, d draft) (workset.Selection, error) {
-	deployment := d.builder.deployment(s.request.Target, d.after.State)
+	deployment := d.restoration.deployment(s.request.Target, d.after.State)
 	skip, err := s.op.Apply.Skip(ctx, view, deployment.ResumeScope)
 	return workset.Selection{Units: deployment.Units, WithoutDependencies: true, Skip: skip}, err
 }
 
 // checkedDraft returns the draft for a view, unless one of the checks refuses it.
-func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (d draft, err error) {
+func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (draft, error) {
 	op := s.op
-	if d.builder, err = op.Rollbacks.Prepare(ctx, view, s.request.Selection); err != nil {
-		return d, err
+	r, err := op.Rollbacks.Prepare(ctx, view, s.request.Selection)
+	if err != nil {
+		return draft{}, err
 	}
-	if err := op.checkStates(ctx, d.builder); err != nil {
-		return d, err
+	if err := op.checkStates(ctx, r); err != nil {
+		return draft{}, err
 	}
-	if err := d.builder.checkMovedObjects(); err != nil {
-		return d, err
+	if err := r.checkMovedObjects(); err != nil {
+		return draft{}, err
 	}
-	if d.change, err = d.builder.Change(); err != nil {
-		return d, err
+	change, err := r.Change()
+	if err != nil {
+		return draft{}, err
 	}
-	if d.after, err = d.builder.preview(ctx, view, d.change); err != nil {
-		return d, err
+	after, err := r.preview(ctx, view, change)
+	if err != nil {
+		return draft{}, err
 	}
 	if s.request.Previewed != nil {
-		if err := s.request.Previewed.Check(s.effectIDs(ctx, view, d)); err != nil {
-			return d, err
+		if err := s.request.Previewed.Check(op.effectIDs(ctx, view, after, change.Units)); err != nil {
+			return draft{}, err
 		}
 	}
-	restored := d.after.State
-	d.changes = op.Timeline.RestoredChanges(ctx, view, restored, d.change.Units)
-	d.change.Actions = restoreActions(d.change.Units, d.changes)
-	if err := s.images.run(ctx, view, restored); err != nil {
-		return d, err
+	changes := op.Timeline.RestoredChanges(ctx, view, after.State, change.Units)
+	change.Actions = restoreActions(change.Units, changes)
+	missingImages, err := s.images.run(ctx, view, after.State)
+	if err != nil {
+		return draft{}, err
 	}
-	d.older = op.findOlderSecrets(ctx, d.builder)
-	d.change.Review = d.builder.review(restoredUnits(d.builder.Head, d.change), restored, d.older)
-	if err := op.Apply.Publisher.CheckChange(ctx, view, d.change); err != nil {
-		return d, err
+	older := op.findOlderSecrets(ctx, r)
+	change.Review = r.review(restoredUnits(view.Desired, change), after.State, older)
+	if err := op.Apply.Publisher.CheckChange(ctx, view, change); err != nil {
+		return draft{}, err
 	}
-	if !view.Gated() {
-		if d.prunings, err = op.Runner.Prunings(ctx, view, restored); err != nil {
-			return d, err
-		}
+	prunings, err := s.checkedPrunings(ctx, view, after.State)
+	if err != nil {
+		return draft{}, err
 	}
-	if err := d.prunings.Refusal(publish.RollBack, view.Environment); err != nil && !s.request.previews() {
-		return d, err
+	notices := slices.Concat(r.omissionNotices(), missingImages, r.bypassWarnings(after.State), r.consumerWarnings(), s.repetitionNotices())
+	return draft{restoration: r, change: change, after: after, advised: after.WithHolds(s.liftableHolds(view, r.hold(change))),
+		changes: changes, older: older, prunings: prunings, notices: notices}, nil
+}
+
+// checkedPrunings returns the losses of a direct publication. Unless the request only previews, it refuses those that lack an approval.
+func (s *steps) checkedPrunings(ctx context.Context, view *environment.View, restored *observed.State) (prunings apply.Prunings, err error) {
+	if view.Gated() {
+		return nil, nil
 	}
-	d.notices = slices.Concat(d.builder.omissionNotices(), s.images.warnings, d.builder.bypassWarnings(restored),
-		d.builder.consumerWarnings(view), s.repetitionNotices())
-	return d, nil
+	if prunings, err = s.op.Runner.Prunings(ctx, view, restored); err != nil || s.request.previews() {
+		return prunings, err
+	}
+	return prunings, prunings.Refusal(publish.RollBack, view.Environment)
+}
+
+// liftableHolds returns the holds that are in force once the rollback has placed its own. It returns none if the request places no
+// hold that takes effect at once.
+func (s *steps) liftableHolds(view *environment.View, own holds.Hold) holds.List {
+	if s.request.previews() || view.Gated() {
+		return nil
+	}
+	earlier := view.Holds.After(holds.Lift{IDs: []string{s.hold.placed}}) // an attempt replaces the hold of the one before
+	return earlier.With(s.hold.signed(own))
 }
 
 // repetitionNotices says why a repeated run does not go back further.
@@ -168,7 +183,7 @@ func (s *steps) publish(ctx context.Context, view *environment.View) (publicatio
 			return p.draft.change, err
 		},
 		BeforePush: func(view *environment.View, c *publish.Change) error {
-			return s.hold.place(ctx, view, p.draft.builder, c)
+			return s.hold.place(ctx, view, p.draft.restoration, c)
 		},
 	}
 	if s.asksToDeploy {
@@ -203,14 +218,15 @@ func (s *steps) concludeDry(ctx context.Context, run report.Run, view *environme
 	units := publish.Units(view.Desired, d.change.Edits)
 	s.op.Report.Diffs(units)
 	s.op.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
-		view.Refs.Desired, report.Abbreviate(d.builder.Target.Revision()), describeUnits(units)))
+		view.Refs.Desired, report.Abbreviate(d.restoration.states.target.Revision()), describeUnits(units)))
 	run.Result, run.Approvals = report.RunPlanned, d.prunings.Codes()
 	warnings := d.prunings.Warnings()
 	s.warn.problems(warnings)
 	run.Problems = append(run.Problems, warnings...)
-	outcome := operation.Outcome{Run: run, Rollback: s.preview(ctx, view, d), EffectIDs: s.effectIDs(ctx, view, d)}
+	outcome := operation.Outcome{Run: run, Rollback: s.preview(ctx, view, d),
+		EffectIDs: s.op.effectIDs(ctx, view, d.after, d.change.Units)}
 	if !view.Gated() || len(d.change.Edits) == 0 {
-		outcome.Draft = &operation.Draft{View: d.after, Deployment: d.builder.deployment(s.request.Target, d.after.State)}
+		outcome.Draft = &operation.Draft{View: d.after, Deployment: d.restoration.deployment(s.request.Target, d.after.State)}
 	}
 	return s.finish(d, outcome, d.after.State, units)
 }
@@ -220,7 +236,7 @@ func (s *steps) conclude(ctx context.Context, run report.Run, p publication) (op
 	d, done, view := p.draft, p.outcome, p.outcome.View
 	s.op.Apply.Tidy(ctx, view)
 	run.DesiredRevision = view.Desired.Revision()
-	deployment := d.builder.deployment(s.request.Target, d.after.State)
+	deployment := d.restoration.deployment(s.request.Target, d.after.State)
 	if done.Revision == "" { // a rollback without changes reports the current publication
 		run.Result = report.RunUnchanged
 		current := publish.Publication{Revision: view.Desired.Revision(), TargetRef: view.Refs.Desired, Status: "published"}
@@ -238,13 +254,13 @@ func (s *steps) conclude(ctx context.Context, run report.Run, p publication) (op
 // finish adds the Units of a state to an outcome, and ends its run. planned are the Units that a dry run would change.
 func (s *steps) finish(d draft, outcome operation.Outcome, state *observed.State,
 	planned []report.ProposedUnit) (_ operation.Outcome, err error) {
-	outcome.Provenance = document.EncodeJSON(d.builder.Provenance())
+	outcome.Provenance = document.EncodeJSON(d.restoration.Provenance())
 	run := &outcome.Run
 	if run.Units, err = unitresult.Of(state, state.Names()); err != nil {
 		return operation.Outcome{}, err
 	}
 	for i, u := range run.Units {
-		run.Units[i].Restored = slices.Contains(d.builder.materialized, u.Unit)
+		run.Units[i].Restored = slices.Contains(d.restoration.units, u.Unit)
 	}
 	apply.MarkPlanned(run.Units, state, planned)
 	s.addFindings(d, run)
@@ -256,5 +272,10 @@ func (s *steps) finish(d draft, outcome operation.Outcome, state *observed.State
 func (s *steps) addFindings(d draft, run *report.Run) {
 	run.Problems = append(run.Problems, d.notices...)
 	s.warn.pinnedInputs(d.advised, run.Units)
-	s.op.warnAboutSecrets(d.after, d.older, run.Units)
+	for i, u := range run.Units {
+		if e := d.older.warning(d.after, u.Unit); e != nil {
+			run.Units[i].AddWarning(e)
+			s.op.Report.Emit(report.Notef("WARN", "%s: %s", u.Unit, e))
+		}
+	}
 }

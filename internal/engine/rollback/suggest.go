@@ -19,13 +19,22 @@ import (
 // maxPromotionAge limits the desired commits that are searched for the promotion which a failed deployment belongs to.
 const maxPromotionAge = 20
 
-// SuggestRollback logs and returns the rollback of a promotion whose deployment has failed. promoted is the desired commit after the
-// promotion, and deployed the converge that followed.
+// SuggestRollback logs and returns the rollback of a promotion whose deployment has failed, or nil. promoted is the desired commit after
+// the promotion, and deployed the converge that followed.
+func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deployed report.Run) *remedy.Remedy {
+	rollback := op.ofFailedPromotion(ctx, promoted, deployed)
+	if rollback != nil {
+		op.Report.Emit(report.Notef("NEXT", "%s", rollback))
+	}
+	return rollback
+}
+
+// ofFailedPromotion returns the rollback for SuggestRollback.
 //
 // It returns nil if no rollback would help: after a first release, for a Unit that was blocked before it changed anything, for one
 // that the promotion does not reach, and if the previous release runs already. The rollback names a commit instead of "previous", so that
 // it restores the same state after later releases.
-func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deployed report.Run) *remedy.Remedy {
+func (op *Operation) ofFailedPromotion(ctx context.Context, promoted string, deployed report.Run) *remedy.Remedy {
 	failed := report.Matching(deployed, report.UnitResult.FailedToApply)
 	if len(failed) == 0 || deployed.LeftUnsavedState() {
 		return nil
@@ -54,11 +63,7 @@ func (op *Operation) SuggestRollback(ctx context.Context, promoted string, deplo
 	if s.ToDesiredRevision = revision; err != nil || op.AlreadyRuns(ctx, view, s) {
 		return nil
 	}
-	rollback := op.OfPromotion(ctx, view, services, revision, failed)
-	if rollback != nil {
-		op.Report.Emit(report.Notef("NEXT", "%s", rollback))
-	}
-	return rollback
+	return op.OfPromotion(ctx, view, services, revision, failed)
 }
 
 // SuggestFix logs and returns the alternative to the rollbacks that a converge could not begin, or nil if there are none. That may be any
@@ -90,6 +95,15 @@ func (op *Operation) SuggestFix(ctx context.Context, t environment.Target, deplo
 // SuggestEarlier logs and returns the rollback to the release before the one that a converge has failed to restore, or nil if there is
 // none. restored are the Units of the failed rollback.
 func (op *Operation) SuggestEarlier(ctx context.Context, restored []string, deployed report.Run) *remedy.Remedy {
+	rollback := op.ofFailedRollback(ctx, restored, deployed)
+	if rollback != nil {
+		op.Report.Emit(report.Notef("NEXT", "%s", rollback))
+	}
+	return rollback
+}
+
+// ofFailedRollback returns the rollback for SuggestEarlier, or nil.
+func (op *Operation) ofFailedRollback(ctx context.Context, restored []string, deployed report.Run) *remedy.Remedy {
 	failed := slices.DeleteFunc(report.Matching(deployed, report.UnitResult.FailedToApply), func(name string) bool { return !slices.Contains(restored, name) })
 	if len(failed) == 0 || deployed.LeftUnsavedState() {
 		return nil
@@ -111,7 +125,6 @@ func (op *Operation) SuggestEarlier(ctx context.Context, restored []string, depl
 	rollback := op.OfPromotion(ctx, view, services, earlier.Revision, failed)
 	if rollback != nil {
 		rollback.Reason, rollback.Intent = "failed rollback", remedy.RestoreEarlier
-		op.Report.Emit(report.Notef("NEXT", "%s", rollback))
 	}
 	return rollback
 }

@@ -112,33 +112,33 @@ func (op *Operation) restorable(ctx context.Context, view *environment.View, s S
 		return false, nil
 	}
 	s.ToDesiredRevision = state.Revision()
-	b := op.Rollbacks.begin(view, s)
-	_, err := op.rehearse(ctx, view, b)
+	r, _, err := op.rehearse(ctx, view, s)
 	if _, unreachable := errors.AsType[*transport.FetchError](err); unreachable || ctx.Err() != nil {
 		return false, cmp.Or(ctx.Err(), err)
 	}
 	if err != nil {
 		return false, nil //nolint:nilerr // a refused state is no target
 	}
-	return len(b.materialized) > 0 && !slices.ContainsFunc(b.atTarget.Blocks.Units(), s.covers), nil
+	return len(r.units) > 0 && !slices.ContainsFunc(r.states.atTarget.Blocks.Units(), s.covers), nil
 }
 
-// rehearse builds a rollback and checks it, without publishing it.
-func (op *Operation) rehearse(ctx context.Context, view *environment.View, b *Builder) (*publish.Change, error) {
-	if err := b.choose(ctx, view); err != nil {
-		return nil, err
-	}
-	if err := b.checkSources(ctx); err != nil {
-		return nil, err
-	}
-	if err := op.checkStates(ctx, b); err != nil {
-		return nil, err
-	}
-	c, err := b.Change()
+// rehearse builds a rollback and checks it, without publishing it. It reads no leases.
+func (op *Operation) rehearse(ctx context.Context, view *environment.View, s Selection) (*Restoration, *publish.Change, error) {
+	r, err := op.Rollbacks.choose(ctx, view, s, lockTable{}, nil)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return c, op.Apply.Publisher.CheckChange(ctx, view, c)
+	if err := checkSources(ctx, op.Rollbacks.Store, r.states, r.units); err != nil {
+		return nil, nil, err
+	}
+	if err := op.checkStates(ctx, r); err != nil {
+		return nil, nil, err
+	}
+	c, err := r.Change()
+	if err != nil {
+		return nil, nil, err
+	}
+	return r, c, op.Apply.Publisher.CheckChange(ctx, view, c)
 }
 
 var fullRevision = regexp.MustCompile(`\b[0-9a-f]{40}\b`)

@@ -3,8 +3,6 @@ package rollback
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -18,60 +16,62 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Provenance describes the rollback. It is part of the candidate ID, and is stored only in the commit message.
-func (b *Builder) Provenance() *document.Node {
-	return b.provenanceOf(b.Head.Revision(), b.Target.Revision())
+// message returns the commit message. The specification fixes its exact format.
+func (r *Restoration) message() publish.Rollback {
+	return publish.Rollback{
+		Environment: r.environment, From: r.states.head.Revision(), Target: r.states.target.Revision(), Proof: r.proof,
+		Requested: r.requested, Materialized: r.units, Reason: r.reason,
+	}
 }
 
-func (b *Builder) provenanceOf(from, target string) *document.Node {
+// Provenance describes the rollback. It is part of the candidate ID, and is stored only in the commit message.
+func (r *Restoration) Provenance() *document.Node { return provenanceOf(r.message()) }
+
+func provenanceOf(m publish.Rollback) *document.Node {
 	requested := document.NewString("all")
-	if len(b.request.Units) > 0 {
-		requested = document.NewStrings(b.requested())
+	if len(m.Requested) > 0 {
+		requested = document.NewStrings(m.Requested)
 	}
 	return document.NewMap(
-		document.NewField("environment", document.NewString(b.scope.Environment)),
-		document.NewField("reason", document.NewString(b.request.Reason)),
-		document.NewField("fromDesiredRevision", document.NewString(from)),
-		document.NewField("targetDesiredRevision", document.NewString(target)),
-		document.NewField("targetObservedRevision", document.TextOrNull(b.proof)),
+		document.NewField("environment", document.NewString(m.Environment)),
+		document.NewField("reason", document.NewString(m.Reason)),
+		document.NewField("fromDesiredRevision", document.NewString(m.From)),
+		document.NewField("targetDesiredRevision", document.NewString(m.Target)),
+		document.NewField("targetObservedRevision", document.TextOrNull(m.Proof)),
 		document.NewField("requestedUnits", requested),
-		document.NewField("materializedUnits", document.NewStrings(b.materialized)))
-}
-
-// message returns the commit message. The specification fixes its exact format.
-func (b *Builder) message() string {
-	return publish.Rollback{
-		Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Proof: b.proof,
-		Requested: b.requested(), Materialized: b.materialized, Reason: b.request.Reason,
-	}.String()
+		document.NewField("materializedUnits", document.NewStrings(m.Materialized)))
 }
 
 // review returns the pull request.
-func (b *Builder) review(units []report.ProposedUnit, restored *observed.State, older olderSecrets) *forge.PullRequest {
-	proof := cmp.Or(b.proof, "none: its Units have no Receipts")
-	requested := cmp.Or(strings.Join(b.requested(), ", "), "all")
+func (r *Restoration) review(units []report.ProposedUnit, restored *observed.State, older olderSecrets) *forge.PullRequest {
+	proof := cmp.Or(r.proof, "none: its Units have no Receipts")
+	requested := cmp.Or(strings.Join(r.requested, ", "), "all")
 	warnings := older.facts()
-	for _, name := range b.materialized {
+	for _, name := range r.units {
 		for _, in := range restored.OutdatedInputs(name, observed.LiftHold) {
 			warnings = append(warnings, report.Fact{Name: "Restored value that is not live", Value: name + ": " + in.Change})
 		}
 	}
+	var omissions []string
+	for _, notice := range r.omissionNotices() {
+		omissions = append(omissions, notice.Message)
+	}
 	return &forge.PullRequest{
-		Title: fmt.Sprintf("Roll back %s to %s", b.scope.Environment, report.Abbreviate(b.Target.Revision())),
+		Title: fmt.Sprintf("Roll back %s to %s", r.environment, report.Abbreviate(r.states.target.Revision())),
 		Body: markdown.ProposalBody(report.Proposal{
 			Lead: fmt.Sprintf("This takes %s back to an earlier desired state that was observed to work. Reason: %s",
-				b.scope.Environment, b.request.Reason),
+				r.environment, r.reason),
 			Facts: append([]report.Fact{
-				{Name: "Target revision", Value: b.Target.Revision()},
+				{Name: "Target revision", Value: r.states.target.Revision()},
 				{Name: "Observed to work at", Value: proof},
-				{Name: "Present revision", Value: b.Head.Revision()},
+				{Name: "Present revision", Value: r.states.head.Revision()},
 				{Name: "Requested Units", Value: requested},
-				{Name: "Units taken from history", Value: wording.OrNone(b.materialized)},
+				{Name: "Units taken from history", Value: wording.OrNone(r.units)},
 			}, warnings...),
 			Units:   units,
-			Warning: "The rollback leaves out these Units.", Warned: b.omissions(),
+			Warning: "The rollback leaves out these Units.", Warned: omissions,
 			Next: fmt.Sprintf("After the merge, %s is on hold. If no job deploys the rollback, run converge for it with --authored=false. "+
-				"Revert or fix the change before you lift the hold.", b.scope.Environment),
+				"Revert or fix the change before you lift the hold.", r.environment),
 		}),
 	}
 }
@@ -116,36 +116,4 @@ func describeUnits(units []report.ProposedUnit) string {
 		parts[i] = u.Unit + " (" + string(u.Change) + ")"
 	}
 	return strings.Join(parts, "; ")
-}
-
-// omissions describes the Units that the rollback leaves out.
-func (b *Builder) omissions() (texts []string) {
-	for _, notice := range b.omissionNotices() {
-		texts = append(texts, notice.Message)
-	}
-	return texts
-}
-
-// omissionNotices returns a notice for each Unit that the rollback leaves out.
-func (b *Builder) omissionNotices() (notices []report.Problem) {
-	target := report.Abbreviate(b.Target.Revision())
-	for _, name := range slices.Sorted(maps.Keys(b.leftOut)) {
-		var e *report.Explanation
-		switch b.leftOut[name] {
-		case newer:
-			e = report.Explain("this Unit did not exist at `%s`, and stays as it is", target).
-				Advising("if it needs the release that is rolled back, remove it")
-		case undeployed:
-			e = report.Explain("this Unit was never deployed as `%s` has it, and stays as it is", target).
-				Advising("if it needs the release that is rolled back, roll it back to another revision")
-		case stackDeleted:
-			e = report.Explain("this Unit does not return, because its service has been deleted since `%s`", target).
-				Advising("to bring it back, restore its document and deploy it")
-		case needsDeleted:
-			e = report.Explain("this Unit stays as it is, because at `%s` it depended on a service that has been deleted", target).
-				Advising("roll it back to a later revision")
-		}
-		notices = append(notices, e.UnitProblem(report.Notice, name))
-	}
-	return append(notices, b.skippedProducers...)
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 )
 
 // TestProvenanceIsTheRecordedOne compares with the context that a recorded candidate id was made of.
@@ -31,9 +31,9 @@ func TestProvenanceIsTheRecordedOne(t *testing.T) {
 	if want, got := "e193ebbe52bb", identity.ID(); got != want {
 		t.Errorf("candidate id %s, want %s", got, want)
 	}
-	b := &Builder{scope: &environment.Scope{Target: environment.Target{Environment: "staging"}}, request: Selection{Reason: "bad release"},
-		materialized: []string{"app"}, proof: context.Get("targetObservedRevision").Str()}
-	got := b.provenanceOf(context.Get("fromDesiredRevision").Str(), context.Get("targetDesiredRevision").Str())
+	got := provenanceOf(publish.Rollback{Environment: "staging", Reason: "bad release", Materialized: []string{"app"},
+		From: context.Get("fromDesiredRevision").Str(), Target: context.Get("targetDesiredRevision").Str(),
+		Proof: context.Get("targetObservedRevision").Str()})
 	if diff := cmp.Diff(string(document.CanonicalJSON(context)), string(document.CanonicalJSON(got))); diff != "" {
 		t.Errorf("provenance (-want +got):\n%s", diff)
 	}

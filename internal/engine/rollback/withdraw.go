@@ -57,12 +57,11 @@ func hasDeployedDocuments(commit *gitstate.Snapshot, now *observed.State, units 
 
 // leavesNoWork reports whether a rollback would be accepted, and would leave the selected Units and all that it changes clean.
 func (op *Operation) leavesNoWork(ctx context.Context, view *environment.View, s Selection) bool {
-	b := op.Rollbacks.begin(view, s)
-	change, err := op.rehearse(ctx, view, b)
+	r, change, err := op.rehearse(ctx, view, s)
 	if err != nil || len(change.Edits) == 0 {
 		return false
 	}
-	after, err := b.preview(ctx, view, change)
+	after, err := r.preview(ctx, view, change)
 	if err != nil {
 		return false
 	}
