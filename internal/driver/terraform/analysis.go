@@ -137,7 +137,7 @@ func undeclared(module *config.Module, unit settings, dir string) (errs []*drive
 		for _, f := range unit.Variables.Fields() {
 			pointer := "/terraform/variables/" + document.PointerToken(f.Key)
 			if v, declared := module.Variable(f.Key); !declared {
-				hint := suggestion(f.Key, module.Variables, func(v config.Variable) string { return v.Name })
+				hint := config.Suggestion(f.Key, module.Variables, func(v config.Variable) string { return v.Name })
 				add(pointer, fmt.Sprintf("declares no variable %q%s", f.Key, hint), "declare it there, or remove it from the document")
 			} else if expected := mismatch(v.Type, f.Value); expected != "" {
 				add(pointer, fmt.Sprintf("expects %s for the variable %q (type %s), not a %s", expected, f.Key, v.Type, f.Value.Kind), "")
@@ -146,7 +146,7 @@ func undeclared(module *config.Module, unit settings, dir string) (errs []*drive
 	}
 	for i, name := range unit.Observe {
 		if _, declared := module.Output(name); !declared {
-			hint := suggestion(name, module.Outputs, func(o config.Output) string { return o.Name })
+			hint := config.Suggestion(name, module.Outputs, func(o config.Output) string { return o.Name })
 			add(fmt.Sprintf("/terraform/observeOutputs/%d", i), fmt.Sprintf("declares no output %q%s", name, hint),
 				"declare it there, or remove it from terraform.observeOutputs")
 		}
@@ -194,26 +194,6 @@ func mismatch(typeName string, value *document.Node) string {
 // isReference reports whether a mapping is a reference that is not resolved yet, such as {fromReceipt: …}.
 func isReference(n *document.Node) bool {
 	return len(n.Fields()) == 1 && strings.HasPrefix(n.Fields()[0].Key, "from")
-}
-
-// suggestion returns a hint to append to the error about an undeclared name. The hint names a declaration with a similar spelling, or
-// lists all declarations if they are few.
-func suggestion[D any](name string, declared []D, nameOf func(D) string) string {
-	const maxNames = 8
-	var names []string
-	for _, d := range declared {
-		if strings.EqualFold(strings.ReplaceAll(nameOf(d), "_", ""), strings.NewReplacer("_", "", "-", "").Replace(name)) {
-			return fmt.Sprintf(" (did you mean %q?)", nameOf(d))
-		}
-		names = append(names, nameOf(d))
-	}
-	switch {
-	case len(names) == 0:
-		return ", nor any other"
-	case len(names) > maxNames:
-		return fmt.Sprintf(" (it declares %d others)", len(names))
-	}
-	return " (it declares " + strings.Join(names, ", ") + ")"
 }
 
 // settingFiles returns the named var and backend files, except those that the tool loads in every environment.

@@ -35,6 +35,9 @@ const (
 // ignoresDependencies reports whether the operation must work in any state of the dependencies, and so accepts all substitutes.
 func (p purpose) ignoresDependencies() bool { return p == inspecting || p == destroying }
 
+// deploysOrPreviews reports whether the operation deploys the Unit's configuration, or compares it with the live resources.
+func (p purpose) deploysOrPreviews() bool { return p == previewing || p == deploying }
+
 // operate runs work in a session whose working directory is initialized.
 func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation, work func(*session, context.Context) (R, error)) (R, error) {
 	var result R

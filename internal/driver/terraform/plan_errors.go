@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -224,4 +225,14 @@ func (s *session) refusesAnyway(p *plans.Plan, exact bool) bool {
 		return true
 	}
 	return exact && upstream.ShowUnknown && !upstream.Inexact && !gaps.settings
+}
+
+// judgeTerragruntError makes an error of Terragrunt itself final if it ends a plan, and no unknown value can have caused it.
+func (s *session) judgeTerragruntError(op operation, err error, standIns tgrun.StandIns) error {
+	gaps := unitGaps(s.unit)
+	mayHaveCause := gaps.lacksInputs() || gaps.provisional || standIns.MayCause(err)
+	if op.purpose != previewing || mayHaveCause {
+		return err
+	}
+	return finalError{err}
 }

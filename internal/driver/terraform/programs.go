@@ -1,14 +1,11 @@
 package terraform
 
 import (
-	"cmp"
 	"io/fs"
 	"path"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
@@ -19,8 +16,8 @@ func (d *Driver) Programs(s driver.Subject) driver.Programs {
 	programs := driver.Programs{Indirect: func() []driver.ProgramUse { return d.programUses(s.Tree, spec) }}
 	if spec.Terraform.Terragrunt != nil {
 		programs.Decrypted = func() []string {
-			dir := path.Clean(spec.Source.Path)
-			files, _ := decryptedFiles(s.Tree, dir, path.Join(dir, spec.Terraform.generatedUnit()), spec.envByName()) // the run warns of others
+			target := spec.Terraform.terragruntTarget(path.Clean(spec.Source.Path), spec.envByName())
+			files, _ := target.DecryptedFiles(s.Tree) // the run warns of others
 			return files
 		}
 	}
@@ -57,31 +54,10 @@ func (d *Driver) programUses(tree driver.Tree, spec spec) (uses []driver.Program
 	tofu := d.tools.ExpectsTofu(spec.Terraform.toolRequest(), tree, dir)
 	modules := append([]string{dir}, d.modules.LocalModules(tree, dir, tofu)...)
 	if spec.Terraform.Terragrunt != nil {
-		uses, modules = d.terragruntProgramUses(tree, spec, dir)
+		uses, modules = tgconfig.NewReader(tree, &d.modules).ProgramUses(spec.Terraform.terragruntTarget(dir, spec.envByName()))
 	}
 	for _, module := range modules {
 		uses = append(uses, d.modules.Module(tree, module, tofu).ProgramUses...)
 	}
 	return uses
-}
-
-// terragruntProgramUses returns the uses in the files that Terragrunt reads for the Unit with its source in dir, and the directories of
-// its local modules.
-func (d *Driver) terragruntProgramUses(tree driver.Tree, spec spec, dir string) (uses []driver.ProgramUse, modules []string) {
-	unit, err := readUnit(tgconfig.NewReader(tree, &d.modules), dir, path.Join(dir, spec.Terraform.generatedUnit()), spec.envByName())
-	if err != nil {
-		return nil, nil // the run reports it
-	}
-	stack := path.Join(dir, tgconfig.StackFile)
-	if unit.Module == "" {
-		uses = append(uses, driver.ProgramUse{File: cmp.Or(unit.Config, stack), Cause: config.RemoteModule})
-	}
-	isOtherFile := func(name string) bool { return path.Ext(name) != ".hcl" }
-	isData := func(name string) bool { return slices.Contains([]string{".json", ".yaml", ".yml"}, path.Ext(name)) }
-	files := slices.Concat([]string{unit.Config, stack}, unit.Includes, slices.DeleteFunc(expand(tree, unit.Files), isOtherFile),
-		slices.DeleteFunc(expand(tree, unit.Data), isData))
-	for _, file := range slices.Compact(slices.Sorted(slices.Values(files))) {
-		uses = append(uses, config.TerragruntProgramUses(tree, file)...)
-	}
-	return uses, unit.Modules
 }

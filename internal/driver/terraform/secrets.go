@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"io/fs"
-	"iter"
 	"os"
 	"path"
 	"path/filepath"
@@ -70,18 +69,6 @@ func (c *cli) moduleVarFiles() (files []string) {
 		files = lists.AppendNew(files, platform.Absolute(c.sourceDir, file))
 	}
 	return files
-}
-
-// assignments yields the name and the value of each -var flag.
-func (e extraArguments) assignments() iter.Seq2[string, string] {
-	return func(yield func(name, value string) bool) {
-		for _, flag := range e.variables {
-			assignment, isVariable := strings.CutPrefix(flag, "-var=")
-			if name, value, _ := strings.Cut(assignment, "="); isVariable && !yield(name, value) {
-				return
-			}
-		}
-	}
 }
 
 // addQuotedStrings adds each string inside a value such as ["a", "b"], because the tool prints the elements separately.

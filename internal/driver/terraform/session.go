@@ -48,8 +48,6 @@ type session struct {
 	resolution tgrun.Resolution
 	// hookPrepares is set if a hook of Terragrunt runs before the plan. Like spec.prepare, it may look up resources.
 	hookPrepares bool
-	// relayedErr is the error of the last command that the session has run for Terragrunt, or nil.
-	relayedErr error
 	// planDeployment creates the plan that Reconcile applies.
 	planDeployment func(context.Context) (*plans.Plan, error)
 }

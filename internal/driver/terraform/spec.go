@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -38,6 +39,19 @@ type settings struct {
 }
 
 func (s settings) toolRequest() tools.Request { return tools.Request{Tool: s.Tool, Version: s.Version} }
+
+// generatedUnit returns terraform.terragrunt.unit, which is set only if source.path is a Terragrunt stack.
+func (s settings) generatedUnit() string {
+	if s.Terragrunt == nil {
+		return ""
+	}
+	return s.Terragrunt.Unit
+}
+
+// terragruntTarget returns the Terragrunt unit of a Unit whose source.path is dir.
+func (s settings) terragruntTarget(dir string, env map[string]string) tgconfig.Target {
+	return tgconfig.Target{Source: dir, Dir: path.Join(dir, s.generatedUnit()), Env: env}
+}
 
 type terragruntSettings struct {
 	Version string `json:"version"`
@@ -151,7 +165,7 @@ func (s settings) validate(tree fs.FS, dir string, complete bool) []*driver.Erro
 		checkFile(pointer, name)
 	}
 	if s.Terragrunt != nil {
-		if problem := s.Terragrunt.checkDir(tree, dir, complete); problem != nil {
+		if problem := tgconfig.CheckSource(tree, dir, s.Terragrunt.Unit, complete); problem != nil {
 			problems = append(problems, problem)
 		}
 		if len(s.Backend)+len(s.BackendFiles) > 0 {

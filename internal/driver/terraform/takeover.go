@@ -1,6 +1,10 @@
 package terraform
 
-import "path/filepath"
+import (
+	"path/filepath"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
+)
 
 // Terraform and OpenTofu each store a state with the providers of their own registry, and the other may not read it again. So the product
 // of a Unit must not depend on the programs that a job happens to have.
@@ -8,7 +12,7 @@ import "path/filepath"
 // checkTakeover refuses a tool that nothing has chosen, if it would take over the state of the other product. binary is Terragrunt's setting
 // terraform_binary, or "".
 func (s *session) checkTakeover(op operation, binary string) error {
-	isChosen := s.pin.Product != "" || (s.spec.Terraform.Terragrunt != nil && configuredTool(s.cli.env, binary) != "")
+	isChosen := s.pin.Product != "" || (s.spec.Terraform.Terragrunt != nil && tgrun.ConfiguredTool(s.cli.env, binary) != "")
 	if isChosen || !op.mayTakeOver() {
 		return nil
 	}

@@ -34,71 +34,76 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 		return s.judgeTerragruntError(op, err, tgrun.StandIns{})
 	}
 	defer unit.Close()
-	if err := s.runTerragrunt(ctx, op, unit, dir, work); err != nil {
+	rendered, err := s.evaluateTerragrunt(ctx, op, unit)
+	if err != nil {
 		return s.judgeTerragruntError(op, err, unit.StandIns())
 	}
-	return nil
-}
-
-// runTerragrunt is throughTerragrunt for an opened unit. dir is source.path with symbolic links resolved.
-func (s *session) runTerragrunt(ctx context.Context, op operation, unit *tgrun.Unit, dir string, work func() error) error {
-	c := s.cli
-	if err := s.generateStacks(ctx, unit, dir, op.purpose); err != nil {
-		s.redactDecryptedFiles(ctx, dir)
-		return err
-	}
-	rendered, err := s.render(ctx, unit)
-	s.redactDecryptedFiles(ctx, dir)
-	if err != nil {
-		return err
-	}
-	if err := s.followTerragrunt(rendered.Binary()); err != nil {
-		return err
-	}
-	if err := s.checkTakeover(op, rendered.Binary()); err != nil {
-		return err
-	}
-	s.warned.add(c.tool.LockFileWarning(filepath.Join(c.sourceDir, s.spec.Terraform.generatedUnit())))
-	if err := s.checkExclude(op.purpose, rendered); err != nil {
-		return err
-	}
-	if err := s.resolveDependencies(ctx, op, unit, rendered); err != nil {
-		return err
-	}
-	s.download = rendered.Download()
-	s.hookPrepares = rendered.HasBeforeHook("plan") || rendered.HasBeforeHook("apply")
-	for i, file := range c.varFiles {
-		c.varFiles[i] = platform.Absolute(c.sourceDir, file)
+	for i, file := range s.cli.varFiles {
+		s.cli.varFiles[i] = platform.Absolute(s.cli.sourceDir, file)
 	}
 	warned := slices.Clip(s.warned)
-	return unit.Run(ctx, tgrun.Operation{Args: op.command,
+	var relayedErr error // of the last call; it has been judged already
+	err = unit.Run(ctx, rendered, tgrun.Operation{Args: op.command,
 		Init: func(call relay.Call) error {
-			s.sortReads(rendered.NamedBeforeInit()...) // Terragrunt has just copied the source
-			s.relayedErr = s.initAt(ctx, call)
-			return s.relayedErr
+			relayedErr = s.initAt(ctx, call)
+			return relayedErr
 		},
 		Work: func(call relay.Call) error {
 			s.warned = warned // drop the warnings of an earlier attempt if Terragrunt retries
-			s.relayedErr = s.workAt(ctx, call, op.command[0], unit, rendered, work)
-			return s.relayedErr
+			relayedErr = s.workAt(ctx, call, op.command[0], unit, rendered, work)
+			return relayedErr
 		},
 	})
+	if err == nil || relayedErr != nil {
+		return err
+	}
+	return s.judgeTerragruntError(op, err, unit.StandIns())
 }
 
-// render evaluates the unit's configuration, and separates the files that this reads, for example in run_cmd, from Terragrunt's copies.
-// The copy of a dependency's source hides those reads. Terragrunt makes it only once, so a second evaluation shows them.
-func (s *session) render(ctx context.Context, unit *tgrun.Unit) (tgrun.Config, error) {
-	rendered, err := unit.Render(ctx, plannedOutputs(s.unit))
-	if err != nil || !s.sortReads() {
+// evaluateTerragrunt generates the unit's stacks and renders its configuration. From that, it chooses the session's tool and the outputs
+// of the dependencies, and refuses an operation that must not run.
+func (s *session) evaluateTerragrunt(ctx context.Context, op operation, unit *tgrun.Unit) (rendered tgrun.Config, _ error) {
+	// A unit that was deployed without one of its blocks can still be inspected and destroyed.
+	err := unit.GenerateStacks(ctx, s.unit.Spec, op.purpose.deploysOrPreviews())
+	if err == nil {
+		rendered, err = unit.Render(ctx, plannedOutputs(s.unit))
+	}
+	s.warned.add(unit.RedactDecryptedFiles(ctx, s.unit.Sops)...)
+	if err != nil {
 		return rendered, err
 	}
-	defer s.sortReads()
-	return unit.Render(ctx, plannedOutputs(s.unit))
+	if err := s.followTerragrunt(rendered.Binary()); err != nil {
+		return rendered, err
+	}
+	if err := s.checkTakeover(op, rendered.Binary()); err != nil {
+		return rendered, err
+	}
+	s.warned.add(s.cli.tool.LockFileWarning(filepath.Join(s.cli.sourceDir, s.spec.Terraform.generatedUnit())))
+	if err := s.checkExclude(op.purpose, rendered); err != nil {
+		return rendered, err
+	}
+	if err := s.resolveDependencies(ctx, op, unit, rendered); err != nil {
+		return rendered, err
+	}
+	s.download = rendered.Download()
+	s.hookPrepares = rendered.HasBeforeHook("plan") || rendered.HasBeforeHook("apply")
+	return rendered, nil
 }
 
-// sortReads calls driver.Checkout.SortReads, if the checkout has it.
-func (s *session) sortReads(named ...string) (hasCopied bool) {
-	return s.unit.Checkout.SortReads != nil && s.unit.Checkout.SortReads(named...)
+// checkExclude applies Terragrunt's exclude block.
+func (s *session) checkExclude(p purpose, rendered tgrun.Config) error {
+	if p.deploysOrPreviews() {
+		s.warned.add(rendered.ExcludeWarning())
+	}
+	if p != destroying {
+		return nil
+	}
+	warning, err := rendered.CheckTeardown(path.Join(s.spec.Source.Path, s.spec.Terraform.generatedUnit()))
+	if warning != "" {
+		s.warned.add(warning)
+		s.cli.note(warning) // only the preview of a teardown returns warnings
+	}
+	return err
 }
 
 // workAt runs work where Terragrunt would run the terraform command, with the arguments that Terragrunt added to the call.
@@ -137,31 +142,21 @@ func (s *session) initAt(ctx context.Context, call relay.Call) error {
 	return nil
 }
 
-// planThroughTerragrunt creates the plan of a deployment for a unit that has hooks or extra_arguments for plan but not for apply.
-// Terragrunt uses those only for "terragrunt plan", so this function starts that command as well. The "terragrunt apply" of the
-// deployment waits meanwhile, and apply is its pending call to terraform.
+// planThroughTerragrunt creates the plan of a deployment for a unit that has hooks or extra_arguments for plan but not for apply. apply is
+// the deployment's pending call to terraform.
 func (s *session) planThroughTerragrunt(ctx context.Context, unit *tgrun.Unit, apply relay.Call) (p *plans.Plan, err error) {
 	c := s.cli
 	applyEnv := c.env
 	applyLockTimeout := c.extra.lockTimeout
-	s.sortReads() // Terragrunt copies the source again if a hook has changed it
-	err = unit.Run(ctx, tgrun.Operation{Args: []string{"plan"},
-		Init: func(call relay.Call) error {
-			s.sortReads()
-			return s.initAt(ctx, call)
-		},
-		Work: func(call relay.Call) (err error) {
-			s.sortReads()
-			call.Env = driver.Overrides(call.Env).Apply(apply.Env)
-			c.enter(call)
-			arguments := tgrun.ParseArguments(call.Args).Including(tgrun.ParseArguments(apply.Args))
-			c.useExtraArguments("plan", arguments)
-			s.openSchemaCache(ctx)
-			if p, err = s.planner.plan(ctx, planMode{}); err != nil {
-				return err
-			}
-			return s.planner.copyPlan(arguments.Out)
-		},
+	init := func(call relay.Call) error { return s.initAt(ctx, call) }
+	err = unit.PlanDuringApply(ctx, apply, init, func(call relay.Call, arguments tgrun.Arguments) (err error) {
+		c.enter(call)
+		c.useExtraArguments("plan", arguments)
+		s.openSchemaCache(ctx)
+		if p, err = s.planner.plan(ctx, planMode{}); err != nil {
+			return err
+		}
+		return s.planner.copyPlan(arguments.Out)
 	})
 	if err != nil {
 		return nil, err
@@ -176,10 +171,10 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *tgrun.Unit, a
 // resolved. The caller closes the result.
 func (s *session) openTerragrunt(ctx context.Context, dir string, p purpose) (*tgrun.Unit, error) {
 	c := s.cli
-	tree := os.DirFS(s.unit.Checkout.Dir)
-	own := path.Join(dir, s.spec.Terraform.generatedUnit())
-	if s.pin.Product == "" {
-		if err := s.followTerragrunt(predictBinary(tree, dir, own, c.env)); err != nil {
+	tree := config.DirTree(s.unit.Checkout.Dir)
+	target := s.spec.Terraform.terragruntTarget(dir, driver.Variables(c.env))
+	if s.pin.Product == "" { // Terragrunt cannot be asked yet, because it needs a tool to evaluate the configuration
+		if err := s.followTerragrunt(target.PredictBinary(tree)); err != nil {
 			return nil, err
 		}
 	}
@@ -191,7 +186,7 @@ func (s *session) openTerragrunt(ctx context.Context, dir string, p purpose) (*t
 	if err != nil {
 		return nil, err
 	}
-	return tgrun.Open(tgrun.Options{Program: program, Checkout: s.unit.Checkout.Dir, Path: own, TempDir: s.unit.TempDir,
+	return tgrun.Open(tgrun.Options{Program: program, Checkout: s.unit.Checkout, Target: target, TempDir: s.unit.TempDir,
 		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s, p}})
 }
 
@@ -201,7 +196,7 @@ func (s *session) followTerragrunt(binary string) error {
 	if s.pin.Product != "" {
 		return nil
 	}
-	name := configuredTool(s.cli.env, binary)
+	name := tgrun.ConfiguredTool(s.cli.env, binary)
 	found, err := driver.LookPath(s.cli.env, cmp.Or(name, string(tools.OpenTofu)))
 	switch {
 	case err == nil:
@@ -211,13 +206,6 @@ func (s *session) followTerragrunt(binary string) error {
 			"install it, or set terraform.tool and terraform.version to download a tool")
 	}
 	return nil
-}
-
-// configuredTool returns the program that Terragrunt's variables or its setting terraform_binary name, or "".
-func configuredTool(env []string, binary string) string {
-	current, _ := driver.Lookup(env, "TG_TF_PATH")
-	former, _ := driver.Lookup(env, "TERRAGRUNT_TFPATH")
-	return cmp.Or(current, former, binary)
 }
 
 // enter makes later commands run in the directory and environment in which Terragrunt called terraform. It reads the module there,

@@ -1,20 +1,12 @@
 package terraform
 
 import (
-	"cmp"
 	"context"
-	"fmt"
-	"os"
-	"path"
-	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
@@ -33,24 +25,18 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 	}
 	s.resolution = resolution
 	if !op.purpose.ignoresDependencies() {
-		needed := rendered.Dependencies()
-		if len(resource.DependencyNames(s.unit.Spec)) > 0 { // they may order the others, which validation checks
-			needed = rendered.ReadDependencies()
-		}
-		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), s.unitsAt(needed))...)
+		s.warned.add(rendered.MissingLinks(s.unit.Spec)...)
 	}
 	for _, substitute := range resolution.Substitutes {
-		isMadeUp := substitute.Kind == tgrun.Mock || substitute.Kind == tgrun.Absent
 		switch used := substitute.String(); {
 		case op.purpose == deploying:
-			return &driver.Error{Op: "terragrunt " + op.command[0], Detail: strings.TrimSpace("it would use " + used + ", and mock outputs are never applied\n" + substitute.Cause),
-				Fix: "deploy " + substitute.Dependency + " first, or give it these outputs and remove skip_outputs; nothing was applied"}
+			return substitute.Refusal(op.command[0])
 		case op.purpose.ignoresDependencies():
 			s.cli.note("Terragrunt uses " + used + ".")
 		case unitGaps(s.unit).knowsProducers() && unit.NeedsAtApply(ctx, substitute):
 			return finalError{&driver.Error{Op: "terragrunt plan", Detail: "it uses " + used + ", which are neither in its state nor in its plan",
 				Fix: "correct the names, or give " + substitute.Dependency + " these outputs and a Unit; mock outputs are never applied"}}
-		case isMadeUp, substitute.Kind == tgrun.Old && !s.showsSubstitutesAsUnknown():
+		case substitute.IsMock(), substitute.Kind == tgrun.Old && !s.showsSubstitutesAsUnknown():
 			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")
 		}
 	}
@@ -66,15 +52,6 @@ func plannedOutputs(u driver.Unit) tgrun.Planned {
 		}
 	}
 	return planned
-}
-
-// unitsAt replaces each stack among the dependencies by its units.
-func (s *session) unitsAt(dependencies []string) (dirs []string) {
-	reader := tgconfig.NewReader(checkoutTree{os.DirFS(s.unit.Checkout.Dir)}, &config.Reader{})
-	for _, dir := range dependencies {
-		dirs = append(dirs, reader.UnitsAt(dir, driver.Variables(s.cli.env))...)
-	}
-	return dirs
 }
 
 // showsSubstitutesAsUnknown reports whether the plan will show the values that depend on substitutes as "known after apply". The caller
@@ -109,21 +86,4 @@ func (s *session) unknownInputs() (variables []config.PlannedVariable) {
 		variables = append(variables, config.PlannedVariable{Variable: v, Value: input.Value, Given: input.Given})
 	}
 	return variables
-}
-
-// missingLinks returns a warning for each Terragrunt dependency that the Unit does not reference in spec.inputs.
-//
-// gitopsctr orders Units by their references, not by Terragrunt's dependency blocks. A Unit therefore needs a fromReceipt reference to
-// /applied/path of each dependency's Unit. That reference resolves to the dependency's directory, which is the value that this function
-// looks for.
-func missingLinks(inputs *document.Node, dependencies []string) (warnings []string) {
-	for _, dir := range dependencies {
-		if slices.ContainsFunc(inputs.Fields(), func(f document.Field) bool { return f.Value.Str() != "" && path.Clean(f.Value.Str()) == dir }) {
-			continue
-		}
-		warnings = append(warnings, fmt.Sprintf("The Unit lacks its Terragrunt dependency %s, so it may run too early and does not follow its outputs:\n"+
-			"Add to spec.inputs, with the name of that directory's Unit: %s: {fromReceipt: {unit: NAME, pointer: /applied/path, dryFallback: %[1]s}}",
-			dir, cmp.Or(strings.Trim(path.Base(dir), "./"), "root")))
-	}
-	return warnings
 }

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -191,3 +192,12 @@ func (r *Reader) LocalModules(tree Tree, root string, tofu bool) []string {
 	delete(found, root)
 	return slices.Sorted(maps.Keys(found))
 }
+
+// DirTree returns the Tree of a directory, such as a checkout.
+func DirTree(dir string) Tree { return dirTree{os.DirFS(dir)} }
+
+type dirTree struct{ fs.FS }
+
+func (t dirTree) ReadDir(name string) ([]fs.DirEntry, error) { return fs.ReadDir(t.FS, name) }
+func (t dirTree) ReadFile(name string) ([]byte, error)       { return fs.ReadFile(t.FS, name) }
+func (dirTree) ID(string) string                             { return "" }

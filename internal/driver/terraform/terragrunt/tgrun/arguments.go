@@ -3,6 +3,9 @@ package tgrun
 import (
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // Arguments are those that extra_arguments added to plan, apply or destroy, sorted by the step that needs them. Each flag is
@@ -68,4 +71,29 @@ func (a Arguments) Including(apply Arguments) Arguments {
 	a.Variables = union(a.Variables, apply.Variables)
 	a.Plan = union(a.Plan, apply.Plan)
 	return a
+}
+
+// SetsLockTimeout reports whether the arguments have -lock-timeout.
+func (a Arguments) SetsLockTimeout() bool {
+	return slices.ContainsFunc(a.Plan, func(flag string) bool { return strings.HasPrefix(flag, "-lock-timeout=") })
+}
+
+// Environment returns env with the flags, apart from Variables, added to the TF_CLI_ARGS of the steps that the driver runs in place of a
+// command.
+func (a Arguments) Environment(env []string, command string) []string {
+	if command == "destroy" {
+		return withFlags(env, "destroy", slices.Concat(a.Plan, a.Apply))
+	}
+	return withFlags(withFlags(env, "plan", a.Plan), "apply", a.Apply)
+}
+
+func withFlags(env []string, step string, flags []string) []string {
+	if len(flags) == 0 {
+		return env
+	}
+	value, _ := driver.Lookup(env, "TF_CLI_ARGS_"+step)
+	for _, flag := range flags {
+		value += " " + wording.ShellWord(flag)
+	}
+	return append(slices.Clip(env), "TF_CLI_ARGS_"+step+"="+value)
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/sha1"
 	"encoding/base64"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // CacheDir is the directory, below a unit's, in which Terragrunt runs terraform by default.
@@ -94,7 +94,7 @@ func (u *Unit) owner(dir string) string {
 	if !cached || shared {
 		return dir
 	}
-	if parent == u.dir || IsUnit(os.DirFS(parent), ".") {
+	if parent == u.dir || tgconfig.IsUnit(os.DirFS(parent), ".") {
 		return parent
 	}
 	return dir
@@ -106,17 +106,6 @@ func belongsTo(owner, dir string) bool {
 	digest := sha1.Sum([]byte(filepath.ToSlash(dir))) // Terragrunt's name for a cache directory
 	return owner == dir || strings.Contains(owner, base64.RawURLEncoding.EncodeToString(digest[:]))
 }
-
-// IsUnit reports whether a directory has a Terragrunt configuration.
-func IsUnit(tree fs.FS, dir string) bool {
-	return slices.ContainsFunc(ConfigFiles(), func(name string) bool {
-		info, err := fs.Stat(tree, filepath.ToSlash(filepath.Join(dir, name)))
-		return err == nil && !info.IsDir()
-	})
-}
-
-// ConfigFiles returns the names of a unit's configuration file.
-func ConfigFiles() []string { return []string{"terragrunt.hcl", "terragrunt.hcl.json"} }
 
 // A versionCache holds the reply to -version, which Terragrunt asks for at every start.
 type versionCache struct {

@@ -9,9 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// NamedBeforeInit returns the paths and globs of the repository that appear in the commands of the hooks which run before init. Terragrunt
+// namedBeforeInit returns the paths and globs of the repository that appear in the commands of the hooks which run before init. Terragrunt
 // starts those together with its copy of the source, so their reads cannot be told from those of the copy.
-func (c Config) NamedBeforeInit() (paths []string) {
+func (c Config) namedBeforeInit() (paths []string) {
 	for _, kind := range []string{"before_hook", "after_hook"} {
 		for _, hook := range c.root.Path("terraform", kind).Fields() {
 			isEarly := func(command string) bool {

@@ -1,6 +1,7 @@
 package tgrun
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
@@ -149,4 +150,11 @@ func (f *Finder) inspect(ctx context.Context, env []string, dir, path string, pi
 	}
 	f.inspected[key] = p
 	return p, nil
+}
+
+// ConfiguredTool returns the program that Terragrunt's variables or its setting terraform_binary name, or "".
+func ConfiguredTool(env []string, binary string) string {
+	current, _ := driver.Lookup(env, "TG_TF_PATH")
+	former, _ := driver.Lookup(env, "TERRAGRUNT_TFPATH")
+	return cmp.Or(current, former, binary)
 }

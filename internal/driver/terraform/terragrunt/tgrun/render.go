@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // A Config is a unit's configuration as Terragrunt evaluates it. It may hold secrets.
@@ -25,6 +26,17 @@ type Config struct {
 // Render evaluates the configuration, which reads the outputs of the dependencies. It runs no hook of the unit. If the stored outputs cause
 // an error, for example because they lack a new key, it uses the planned ones.
 func (u *Unit) Render(ctx context.Context, planned Planned) (Config, error) {
+	c, err := u.renderStoredOrPlanned(ctx, planned)
+	if err != nil || !u.sortReads() {
+		return c, err
+	}
+	// The copy of a dependency's source has hidden the files that the evaluation reads, for example in run_cmd. Terragrunt makes that copy
+	// only once, so a second evaluation shows them.
+	defer u.sortReads()
+	return u.renderStoredOrPlanned(ctx, planned)
+}
+
+func (u *Unit) renderStoredOrPlanned(ctx context.Context, planned Planned) (Config, error) {
 	c, err := u.render(ctx, nil)
 	// A failed rendering may end before it has read all dependencies, so a later one can find more of them.
 	for tried := 0; err != nil && len(planned) > 0 && len(u.stored.owners()) > tried; {
@@ -55,40 +67,6 @@ func (u *Unit) render(ctx context.Context, replaced answers) (Config, error) {
 
 // Binary returns terraform_binary, or "".
 func (c Config) Binary() string { return c.root.Get("terraform_binary").Str() }
-
-// Dependencies returns the directories of the units that must be applied first, as sorted paths in the repository.
-func (c Config) Dependencies() []string {
-	var paths []string
-	for _, d := range c.dependencies() {
-		paths = append(paths, c.unit.relative(d.dir))
-	}
-	for _, path := range c.root.Path("dependencies", "paths").Strs() {
-		if dir := c.unitAt(path); !c.isDisabled(dir) {
-			paths = append(paths, c.unit.relative(dir))
-		}
-	}
-	slices.Sort(paths)
-	return slices.Compact(paths)
-}
-
-// ReadDependencies returns those of Dependencies whose outputs Terragrunt reads.
-func (c Config) ReadDependencies() []string {
-	return slices.DeleteFunc(c.Dependencies(), func(dir string) bool {
-		return !slices.ContainsFunc(c.dependencies(), func(d dependency) bool {
-			return c.unit.relative(d.dir) == dir && !d.skipsOutputs()
-		})
-	})
-}
-
-// Excludes reports whether an exclude block keeps terragrunt run --all from running "apply" or "destroy" in the unit.
-func (c Config) Excludes(command string) bool {
-	return isTrue(c.root.Path("exclude", "if")) && slices.ContainsFunc(c.root.Path("exclude", "actions").Strs(), func(action string) bool {
-		return action == "all" || action == "all_except_output" || strings.EqualFold(action, command)
-	})
-}
-
-// NoRun reports whether the exclude block also applies to a command for this unit alone.
-func (c Config) NoRun() bool { return isTrue(c.root.Path("exclude", "no_run")) }
 
 // HasBeforeHook reports whether a hook runs before a command.
 func (c Config) HasBeforeHook(command string) bool { return c.hasHook("before_hook", command) }
@@ -194,7 +172,7 @@ func (d dependency) strategy() mergeStrategy {
 
 // reads reports whether owner, a result of Unit.owner, identifies the dependency, or one of its units if it is a stack.
 func (d dependency) reads(owner string) bool {
-	return belongsTo(owner, d.dir) || (strings.HasPrefix(owner, d.dir+string(filepath.Separator)) && !IsUnit(os.DirFS(d.dir), "."))
+	return belongsTo(owner, d.dir) || (strings.HasPrefix(owner, d.dir+string(filepath.Separator)) && !tgconfig.IsUnit(os.DirFS(d.dir), "."))
 }
 
 // skipsOutputs reads the setting under its rendered name, and under the written one, which a block with an expansion keeps.

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
@@ -45,6 +46,16 @@ func (s Substitute) String() string {
 	return text
 }
 
+// IsMock reports whether the values come from mock_outputs.
+func (s Substitute) IsMock() bool { return s.Kind == Mock || s.Kind == Absent }
+
+// Refusal returns the error of a command that needs the real outputs.
+func (s Substitute) Refusal(command string) error {
+	return &driver.Error{Op: "terragrunt " + command,
+		Detail: strings.TrimSpace("it would use " + s.String() + ", and mock outputs are never applied\n" + s.Cause),
+		Fix:    "deploy " + s.Dependency + " first, or give it these outputs and remove skip_outputs; nothing was applied"}
+}
+
 // A SubstituteKind says where a substitute's values come from.
 type SubstituteKind int
 
@@ -59,29 +70,6 @@ const (
 	// Placeholder values stand for such outputs if there is neither an old nor a mock value.
 	Placeholder
 )
-
-// StandIns describes the values that stand in for the unknown parts of planned outputs.
-type StandIns struct {
-	Any bool
-	// Collections names the outputs in which a mapping or a list does. Only these may get other keys or lengths.
-	Collections []string
-}
-
-// StandIns describes the outputs that Terragrunt has last been given.
-func (u *Unit) StandIns() (found StandIns) {
-	for _, e := range u.expected {
-		for _, p := range e.parts {
-			if p.kind == Absent {
-				continue
-			}
-			found.Any = true
-			if value := partOf(e.outputs.value(p.output), p.pointer); value != nil && (value.Kind == document.Map || value.Kind == document.List) {
-				found.Collections = append(found.Collections, p.output)
-			}
-		}
-	}
-	return found
-}
 
 // Planned holds the pending output changes of units, by their path in the repository.
 type Planned map[string][]config.OutputChange

@@ -26,8 +26,38 @@ type Operation struct {
 	Init, Work func(relay.Call) error
 }
 
-// Run runs an operation inside Terragrunt. An error of the operation is returned even if Terragrunt is configured to ignore it.
-func (u *Unit) Run(ctx context.Context, op Operation) error {
+// Run runs an operation inside Terragrunt. c is the result of Render. An error of the operation is returned even if Terragrunt is
+// configured to ignore it.
+func (u *Unit) Run(ctx context.Context, c Config, op Operation) error {
+	return u.operate(ctx, Operation{Args: op.Args, Work: op.Work,
+		Init: func(call relay.Call) error {
+			u.sortReads(c.namedBeforeInit()...) // Terragrunt has just copied the source
+			return op.Init(call)
+		},
+	})
+}
+
+// PlanDuringApply runs "terragrunt plan" while the "terragrunt apply" of a deployment waits, and apply is its pending call to terraform.
+// Only that command uses the hooks and extra_arguments for plan; see Config.HasPlanSettings.
+//
+// init and plan replace Terragrunt's calls. plan gets the environment and the arguments of both commands.
+func (u *Unit) PlanDuringApply(ctx context.Context, apply relay.Call, init func(relay.Call) error,
+	plan func(relay.Call, Arguments) error) error {
+	u.sortReads() // Terragrunt copies the source again if a hook has changed it
+	return u.operate(ctx, Operation{Args: []string{"plan"},
+		Init: func(call relay.Call) error {
+			u.sortReads()
+			return init(call)
+		},
+		Work: func(call relay.Call) error {
+			u.sortReads()
+			call.Env = driver.Overrides(call.Env).Apply(apply.Env)
+			return plan(call, ParseArguments(call.Args).Including(ParseArguments(apply.Args)))
+		},
+	})
+}
+
+func (u *Unit) operate(ctx context.Context, op Operation) error {
 	r := &run{unit: u, op: op, log: &echoFilter{to: u.options.Log, relay: filepath.Base(u.scratch)}}
 	command := driver.Command{Name: "terragrunt " + op.Args[0], Args: u.options.Program.run(append(slices.Clone(op.Args), marker)),
 		Log: r.log, Terraform: true, ReadOnly: true} // the tool's own process decides whether an effect is unknown
@@ -36,7 +66,7 @@ func (u *Unit) Run(ctx context.Context, op Operation) error {
 	case r.failure != nil:
 		return r.failure
 	case err == nil && !r.worked:
-		return &driver.Error{Op: command.Name, Detail: "Terragrunt skipped " + u.options.Path + " without running the command",
+		return &driver.Error{Op: command.Name, Detail: "Terragrunt skipped " + u.options.Target.Dir + " without running the command",
 			Remedies: remedy.ForUnit(remedy.StopManaging),
 			Fix:      "remove its exclude block or skip setting"}
 	}

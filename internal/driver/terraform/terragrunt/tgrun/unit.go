@@ -4,7 +4,7 @@
 // downloads the source, generates files, assumes roles and runs hooks as always. When it starts terraform, the driver receives the
 // directory, arguments and environment, and does its own work there: for apply, it plans, has the plan reviewed and applies it. The
 // calls with which Terragrunt reads the outputs of dependencies pass the relay too, which reveals their secrets and lets a plan use
-// planned outputs. The package parses no HCL: it asks terragrunt render.
+// planned outputs. The package parses no HCL: it asks terragrunt render, and package tgconfig for what it must know before that.
 package tgrun
 
 import (
@@ -21,14 +21,17 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgconfig"
 )
 
 // Options describe a unit and how to run it.
 type Options struct {
 	Program Program
-	// Checkout is the private copy of the repository, and Path the unit's directory in it, which GenerateStack may create.
-	Checkout, Path string
+	// Checkout is the private copy of the repository, and Target the unit in it, which GenerateStacks may create.
+	Checkout driver.Checkout
+	Target   tgconfig.Target
 	// TempDir is a private directory.
 	TempDir string
 	Env     []string
@@ -47,15 +50,17 @@ type Tool interface {
 	Init(ctx context.Context, call relay.Call) (string, error)
 }
 
-// A Unit is an opened Terragrunt unit. Its methods must not be called concurrently, but an Operation may call Run.
+// A Unit is an opened Terragrunt unit. Its methods must not be called concurrently, but an Operation may call PlanDuringApply.
 type Unit struct {
 	options Options
 	// root is the checkout and dir the unit's directory, both without symbolic links.
 	root, dir string
-	scratch   string
-	relay     relay.Relay
-	stored    storedOutputs
-	versions  versionCache
+	// tree reads the checkout.
+	tree     config.Tree
+	scratch  string
+	relay    relay.Relay
+	stored   storedOutputs
+	versions versionCache
 	// moduleReads are the reads of dependencies whose states are encrypted.
 	moduleReads moduleReads
 	// answers replace the stored outputs of dependencies in Run, and expected says how each was built.
@@ -65,8 +70,8 @@ type Unit struct {
 
 // Open prepares the checkout for Terragrunt. The caller closes the Unit.
 func Open(o Options) (_ *Unit, err error) {
-	root := platform.RealPath(o.Checkout)
-	u := &Unit{options: o, root: root, dir: platform.RealPath(filepath.Join(root, o.Path))}
+	root := platform.RealPath(o.Checkout.Dir)
+	u := &Unit{options: o, root: root, tree: config.DirTree(o.Checkout.Dir), dir: platform.RealPath(filepath.Join(root, o.Target.Dir))}
 	if u.scratch, err = os.MkdirTemp(o.TempDir, "terragrunt-"); err != nil {
 		return nil, &driver.Error{Op: "prepare terragrunt", Err: err}
 	}
@@ -78,25 +83,6 @@ func Open(o Options) (_ *Unit, err error) {
 
 // Close removes the files that Open created. Any that stay are removed, or reported, with Options.TempDir.
 func (u *Unit) Close() { _ = os.RemoveAll(u.scratch) }
-
-// GenerateStack runs terragrunt stack generate in a directory of the repository.
-func (u *Unit) GenerateStack(ctx context.Context, dir string) error {
-	command := driver.Command{Name: "terragrunt stack generate", Args: []string{"stack", "generate"}, Dir: filepath.Join(u.root, dir), ReadOnly: true}
-	if u.options.Program.legacy {
-		return &driver.Error{Op: command.Name, Detail: u.options.Program.Path + " is too old for the stack in " + dir,
-			Fix: "set terraform.terragrunt.version to 0.78.0 or later"}
-	}
-	return u.invoke(ctx, command, func(call relay.Call) relay.Reply { return u.answerOther(ctx, call, nil) })
-}
-
-// Version returns the version that Terragrunt reports, or "".
-func (u *Unit) Version(ctx context.Context) string {
-	var output strings.Builder
-	command := driver.Command{Name: "terragrunt --version", Path: u.options.Program.Path, Args: []string{"--version"}, Dir: u.dir,
-		Env: u.options.Env, Log: &output, ReadOnly: true}
-	_ = command.Run(ctx) // a program that fails reports none
-	return versionIn(output.String())
-}
 
 // invoke runs terragrunt, and answers its calls to terraform.
 func (u *Unit) invoke(ctx context.Context, command driver.Command, answer func(relay.Call) relay.Reply) error {
@@ -152,4 +138,9 @@ func (u *Unit) relative(dir string) string {
 		return filepath.ToSlash(path)
 	}
 	return dir
+}
+
+// sortReads calls driver.Checkout.SortReads, if the checkout has it.
+func (u *Unit) sortReads(named ...string) (hasCopied bool) {
+	return u.options.Checkout.SortReads != nil && u.options.Checkout.SortReads(named...)
 }

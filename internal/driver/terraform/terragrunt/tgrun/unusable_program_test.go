@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -57,12 +58,13 @@ func TestStackNeedsARecentTerragrunt(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		u, err := Open(Options{Program: program, Checkout: checkout, TempDir: t.TempDir(), Env: env, Log: io.Discard, Tool: unusedTool{}})
+		u, err := Open(Options{Program: program, Checkout: driver.Checkout{Dir: checkout},
+			TempDir: t.TempDir(), Env: env, Log: io.Discard, Tool: unusedTool{}})
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(u.Close)
-		err = u.GenerateStack(t.Context(), ".")
+		err = u.generateStack(t.Context(), ".")
 		_, notGenerated := os.Stat(filepath.Join(checkout, "generated"))
 		if (notGenerated != nil) != (failure != "") || (err != nil) != (failure != "") || !strings.Contains(fmt.Sprint(err), failure) {
 			t.Errorf("%s: want the error %q, got %v and %v", command, failure, err, notGenerated)

@@ -2,12 +2,11 @@ package terraform
 
 import (
 	"errors"
+	"iter"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
@@ -31,26 +30,24 @@ func (e extraArguments) varFiles() (files []string) {
 	return files
 }
 
+// assignments yields the name and the value of each -var flag.
+func (e extraArguments) assignments() iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		for _, flag := range e.variables {
+			assignment, isVariable := strings.CutPrefix(flag, "-var=")
+			if name, value, _ := strings.Cut(assignment, "="); isVariable && !yield(name, value) {
+				return
+			}
+		}
+	}
+}
+
 // useExtraArguments distributes Terragrunt's arguments for plan, apply or destroy over the steps that the driver runs in place of that
 // command. For example, the variables of apply go to the plan step.
 func (c *cli) useExtraArguments(command string, parsed tgrun.Arguments) {
 	c.extra.variables = parsed.Variables
-	c.extra.lockTimeout = slices.ContainsFunc(parsed.Plan, func(flag string) bool { return strings.HasPrefix(flag, "-lock-timeout=") })
-	add := func(step string, flags []string) {
-		value, _ := driver.Lookup(c.env, "TF_CLI_ARGS_"+step)
-		for _, flag := range flags {
-			value += " " + wording.ShellWord(flag)
-		}
-		if len(flags) > 0 {
-			c.env = append(c.env, "TF_CLI_ARGS_"+step+"="+value)
-		}
-	}
-	if command == "destroy" {
-		add("destroy", slices.Concat(parsed.Plan, parsed.Apply))
-	} else {
-		add("plan", parsed.Plan)
-		add("apply", parsed.Apply)
-	}
+	c.extra.lockTimeout = parsed.SetsLockTimeout()
+	c.env = parsed.Environment(c.env, command)
 	c.maskVariables()
 }
 
