@@ -31,6 +31,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/engine/status"
+	"github.com/gitopsctr/gitopsctr/internal/git/clone"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -109,7 +110,7 @@ type Engine struct {
 	dir  *os.Root
 	work *authored.Tree
 	// worktree lists the files that Git does not ignore. It is nil until sources is first called.
-	worktree *gitstate.Worktree
+	worktree *clone.Worktree
 	// warned collects the emitted warnings.
 	warned warned
 

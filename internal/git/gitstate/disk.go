@@ -14,6 +14,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"github.com/go-git/go-git/v5/storage/filesystem"
 	"github.com/go-git/go-git/v5/storage/filesystem/dotgit"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/clone"
 )
 
 // diskObjects reads the private repository and the clone's object directories. go-git's own alternates are not used
@@ -23,11 +25,11 @@ type diskObjects struct {
 	private *filesystem.Storage
 	layers  []*filesystem.ObjectStorage // the clone's object directories; private comes first once it has a pack
 	recent  cache.Object                // shared by the layers
-	git     *catFile                    // nil without a clone
+	git     *clone.CatFile              // nil without a clone
 }
 
 // openDisk creates the private repository in dir and layers it over the clone's objects.
-func openDisk(dir string, c *Clone) (*diskObjects, error) {
+func openDisk(dir string, c *clone.Clone) (*diskObjects, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
@@ -36,8 +38,8 @@ func openDisk(dir string, c *Clone) (*diskObjects, error) {
 	options := filesystem.Options{KeepDescriptors: true}
 	d := &diskObjects{private: filesystem.NewStorageWithOptions(osfs.New(dir), shared, options), recent: shared}
 	if c != nil {
-		d.git = &catFile{gitDir: dir, objectDir: filepath.Join(c.commonDir, "objects"), environ: c.environ}
-		for _, objectDir := range c.objectDirs {
+		d.git = c.CatFile(dir)
+		for _, objectDir := range c.ObjectDirs() {
 			git := dotgit.New(osfs.New(filepath.Dir(objectDir)))
 			d.layers = append(d.layers, filesystem.NewObjectStorageWithOptions(git, shared, options))
 		}
@@ -52,7 +54,7 @@ func (d *diskObjects) close() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.git != nil {
-		d.git.close()
+		d.git.Close()
 	}
 	var err error
 	for _, layer := range d.layers {
@@ -91,7 +93,7 @@ func (d *diskObjects) lists(id plumbing.Hash) bool {
 // readWithGit asks Git for an object that go-git could not read. If Git fails too, it returns goGitErr.
 func (d *diskObjects) readWithGit(id plumbing.Hash, goGitErr error) (plumbing.EncodedObject, error) {
 	if d.git != nil {
-		if obj, err := d.git.read(id); err == nil || errors.Is(err, plumbing.ErrObjectNotFound) {
+		if obj, err := d.git.Read(id); err == nil || errors.Is(err, plumbing.ErrObjectNotFound) {
 			return obj, err
 		}
 	}

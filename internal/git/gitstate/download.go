@@ -25,10 +25,8 @@ func (r *Remote) download(ctx context.Context, plan func(transport.Advertisement
 // does not know.
 func (r *Remote) storedTrees(ctx context.Context) []plumbing.Hash {
 	commits := r.completeCommits(transport.MaxHaves - 1)
-	if r.clone != nil {
-		if head, err := r.clone.resolve(ctx, r.objects, "HEAD"); err == nil && r.objects.hasSnapshot(head) {
-			commits = append(commits, head)
-		}
+	if head, err := r.local.resolve(ctx, "HEAD"); err == nil && r.objects.hasSnapshot(head) {
+		commits = append(commits, head)
 	}
 	var trees []plumbing.Hash
 	for _, id := range commits {

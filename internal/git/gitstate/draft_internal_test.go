@@ -61,7 +61,7 @@ func TestDraftsAgreeWithTreesMadeAtOnce(t *testing.T) {
 		if got.ID() != want.ID() {
 			t.Fatalf("round %d: tree %s, want %s", round, got.ID(), want.ID())
 		}
-		after := &Snapshot{files: filesOf(s, got.root), objects: s.objects}
+		after := &Snapshot{root: got.root, objects: s.objects}
 		if diff := cmp.Diff(differing(files, next), since(after, current)); diff != "" {
 			t.Fatalf("round %d (-want +got):\n%s", round, diff)
 		}
@@ -76,8 +76,6 @@ func TestDraftsAgreeWithTreesMadeAtOnce(t *testing.T) {
 		files, current = next, after
 	}
 }
-
-func filesOf(s *Store, root *tree) files { return files{root: root, content: blobs{s.objects}} }
 
 func differing(before, after map[string]string) []string {
 	out := []string{}

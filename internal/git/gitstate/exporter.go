@@ -1,9 +1,10 @@
 package gitstate
 
 import (
+	"crypto/sha1"
+	"encoding/binary"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -80,10 +81,9 @@ func (x *Exporter) sharedFiles(commit *Snapshot) (map[string]string, error) {
 	if files := x.shared[commit.revision]; files != nil {
 		return files, nil
 	}
-	clone := x.store.Clone
 	objects := x.store.objects
 	if x.refs == nil {
-		refs, err := clone.packedRefs()
+		refs, err := x.store.Clone.PackedRefs()
 		if err != nil {
 			return nil, fmt.Errorf("list the branches and tags of the clone: %w", err)
 		}
@@ -92,11 +92,11 @@ func (x *Exporter) sharedFiles(commit *Snapshot) (map[string]string, error) {
 	if err := errors.Join(objects.flush(plumbing.NewHash(commit.revision)), objects.flushTree(commit.root)); err != nil {
 		return nil, fmt.Errorf("store commit %s: %w", commit.revision, err)
 	}
-	objectDirs := append(slices.Clone(clone.objectDirs), filepath.Join(objects.disk.private.Filesystem().Root(), "objects"))
+	objectDirs := append(x.store.Clone.ObjectDirs(), filepath.Join(objects.disk.private.Filesystem().Root(), "objects"))
 	files := map[string]string{"HEAD": commit.revision + "\n", "packed-refs": *x.refs,
 		"objects/info/alternates": strings.Join(objectDirs, "\n") + "\n"}
-	shallow, err := os.ReadFile(filepath.Join(clone.commonDir, "shallow"))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	shallow, err := x.store.Clone.ShallowCommits()
+	if err != nil {
 		return nil, err
 	}
 	// If the clone lacks a parent, the commit is marked as shallow, so that Git does not look for its history.
@@ -108,21 +108,6 @@ func (x *Exporter) sharedFiles(commit *Snapshot) (map[string]string, error) {
 	}
 	x.shared[commit.revision] = files
 	return files, nil
-}
-
-// packedRefs returns the clone's branches and tags in the format of the file packed-refs.
-func (c *Clone) packedRefs() (string, error) {
-	list, err := c.refList()
-	if err != nil {
-		return "", err
-	}
-	var lines strings.Builder
-	for _, name := range slices.Sorted(maps.Keys(list.ids)) {
-		if name != "HEAD" {
-			fmt.Fprintln(&lines, list.ids[name], name)
-		}
-	}
-	return lines.String(), nil
 }
 
 // flushTree calls flush for a tree and everything below it.
@@ -167,4 +152,40 @@ func (d *diskObjects) inClone(id plumbing.Hash) bool {
 	}
 	_, err := d.readWithGit(id, plumbing.ErrObjectNotFound)
 	return err == nil
+}
+
+// encodeIndex returns a Git index (gitformat-index, version 3) of a commit's files with their sizes and times in the worktree,
+// so that Git finds the worktree clean without reading them. Files that the worktree lacks are marked as in a sparse checkout.
+// go-git's encoder is not used because it is slow, and every Command Unit needs an index.
+func encodeIndex(commit *Snapshot, worktree string) []byte {
+	const (
+		maxNameLength = 0xfff  // the largest length that the flags can hold
+		extended      = 0x4000 // in the flags: a second field of flags follows
+		skipWorktree  = 0x4000 // in that second field: the file is not checked out
+	)
+	// The header has a signature, the version and the number of entries.
+	out := binary.BigEndian.AppendUint32([]byte("DIRC\x00\x00\x00\x03"), uint32(commit.root.count()))
+	commit.root.walk("", func(path string, e entry) {
+		start := len(out)
+		flags := []uint16{uint16(min(len(path), maxNameLength))}
+		var modified, size uint32
+		if info, err := os.Lstat(worktree + "/" + path); err == nil {
+			modified = uint32(info.ModTime().Unix())
+			size = uint32(info.Size())
+		} else {
+			flags = []uint16{flags[0] | extended, skipWorktree}
+		}
+		// An entry starts with ten fields of stat data. Exporter.config makes Git ignore all but these three.
+		for _, field := range [10]uint32{2: modified, 6: uint32(e.mode), 9: size} {
+			out = binary.BigEndian.AppendUint32(out, field)
+		}
+		out = append(out, e.id[:]...)
+		for _, field := range flags {
+			out = binary.BigEndian.AppendUint16(out, field)
+		}
+		out = append(out, path...)
+		out = append(out, make([]byte, 8-(len(out)-start)%8)...) // one to eight NULs pad the entry to a multiple of eight bytes
+	})
+	sum := sha1.Sum(out)
+	return append(out, sum[:]...)
 }

@@ -1,7 +1,6 @@
 package gitstate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,12 +9,13 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 
+	"github.com/gitopsctr/gitopsctr/internal/git/clone"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // Externals opens the external repositories that documents name.
 type Externals struct {
-	clone    *Clone
+	clone    *clone.Clone
 	remote   *Remote
 	options  transport.Options // with the credentials of the state remote
 	override transport.Credentials
@@ -32,7 +32,6 @@ type External struct {
 	// state remote.
 	Identity string
 
-	clone  *Clone
 	state  *Remote
 	remote *transport.Remote
 
@@ -67,9 +66,9 @@ func (e *Externals) Open(ctx context.Context, address string) (*External, error)
 	if known != nil {
 		return known, nil
 	}
-	external := &External{Identity: identity, clone: e.clone, state: e.remote, remote: e.remote.conn}
+	external := &External{Identity: identity, state: e.remote, remote: e.remote.conn}
 	if identity != "." {
-		resolved := e.resolveAddress(ctx, address)
+		resolved := e.clone.ResolveAddress(ctx, address)
 		if external.remote, err = transport.New(resolved, e.optionsFor(resolved)); err != nil {
 			return nil, err
 		}
@@ -81,21 +80,6 @@ func (e *Externals) Open(ctx context.Context, address string) (*External, error)
 	}
 	e.opened[address] = external
 	return external, nil
-}
-
-// resolveAddress makes a path absolute, and applies Git's insteadOf rules to any other address.
-func (e *Externals) resolveAddress(ctx context.Context, address string) string {
-	if transport.IsPath(address) {
-		return transport.LocalPath(address, e.clone.Root(), e.clone.home())
-	}
-	if e.clone == nil {
-		return address
-	}
-	out, err := e.clone.git(ctx, nil, "ls-remote", "--get-url", "--", address)
-	if err != nil {
-		return address // Git may not be installed
-	}
-	return cmp.Or(strings.TrimSpace(string(out)), address)
 }
 
 // optionsFor returns the options for an external repository. Credentials default to those of the state remote.
@@ -121,7 +105,7 @@ func (x *External) Resolve(ctx context.Context, revision string) (string, error)
 		return revision, nil
 	}
 	if x.Identity == "." && revision == "HEAD" {
-		return x.clone.resolveCommit(ctx, x.state.objects, revision)
+		return x.state.local.resolveCommit(ctx, revision)
 	}
 	refs, err := x.refs(ctx)
 	if err != nil {

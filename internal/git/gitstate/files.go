@@ -13,37 +13,23 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 )
 
-// A File is one path of a [Snapshot] or [Worktree] that is not a directory.
+// A File is one path of a [Snapshot] that is not a directory.
 type File struct {
 	// Path is slash-separated and relative to the root.
 	Path string
 	// Mode is 0644 or 0755 for regular files; has fs.ModeSymlink for symbolic links and fs.ModeIrregular for submodules,
 	// which callers must refuse where a file is needed.
 	Mode fs.FileMode
-	// Blob is the Git ID of the content, 40 hexadecimal digits; "" in a [Worktree].
+	// Blob is the Git ID of the content, 40 hexadecimal digits.
 	Blob string
-}
-
-// content reads the files of a tree, either from the object store or from the working directory.
-type content interface {
-	read(path string, e entry) ([]byte, error)
-	size(path string, e entry) (int64, error)
-	// link returns the target of a symbolic link.
-	link(path string, e entry) (string, error)
-}
-
-// files implements [fs.FS] for a tree and its content. Snapshot and Worktree embed it.
-type files struct {
-	root    *tree
-	content content
 }
 
 var errNotRegular = errors.New("not a regular file")
 
 // Files lists the files at or below a path, sorted by path. "" and "." select all.
-func (f *files) Files(prefix string) []File {
+func (s *Snapshot) Files(prefix string) []File {
 	prefix = path.Clean("./" + prefix)
-	e, ok := f.root.find(prefix)
+	e, ok := s.root.find(prefix)
 	if !ok {
 		return nil
 	}
@@ -59,9 +45,9 @@ func (f *files) Files(prefix string) []File {
 	return out
 }
 
-// Blob returns the blob ID of a file. It returns false for a missing file, and in a [Worktree].
-func (f *files) Blob(path string) (string, bool) {
-	e, ok := f.root.find(path)
+// Blob returns the blob ID of a file. It returns false for a missing file.
+func (s *Snapshot) Blob(path string) (string, bool) {
+	e, ok := s.root.find(path)
 	if !ok || e.dir != nil || e.id.IsZero() {
 		return "", false
 	}
@@ -69,25 +55,25 @@ func (f *files) Blob(path string) (string, bool) {
 }
 
 // BlobID returns the Git ID of a file's content, or "" if there is no such file.
-func (f *files) BlobID(path string) string {
-	id, _ := f.Blob(path)
+func (s *Snapshot) BlobID(path string) string {
+	id, _ := s.Blob(path)
 	return id
 }
 
 // Open implements [fs.FS]. Symbolic links are not followed.
-func (f *files) Open(name string) (fs.File, error) {
-	e, err := f.lookup("open", name)
+func (s *Snapshot) Open(name string) (fs.File, error) {
+	e, err := s.lookup("open", name)
 	if err != nil {
 		return nil, err
 	}
-	info, err := f.info(name, e)
+	info, err := s.info(name, e)
 	if err != nil {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
 	if e.dir != nil {
-		return OpenDirectory(info, f.list(name, e.dir)), nil
+		return OpenDirectory(info, s.list(name, e.dir)), nil
 	}
-	data, err := f.regular(name, e)
+	data, err := s.regular(e)
 	if err != nil {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
@@ -95,12 +81,12 @@ func (f *files) Open(name string) (fs.File, error) {
 }
 
 // ReadFile reads a regular file.
-func (f *files) ReadFile(name string) ([]byte, error) {
-	e, err := f.lookup("read", name)
+func (s *Snapshot) ReadFile(name string) ([]byte, error) {
+	e, err := s.lookup("read", name)
 	if err != nil {
 		return nil, err
 	}
-	data, err := f.regular(name, e)
+	data, err := s.regular(e)
 	if err != nil {
 		return nil, &fs.PathError{Op: "read", Path: name, Err: err}
 	}
@@ -108,24 +94,24 @@ func (f *files) ReadFile(name string) ([]byte, error) {
 }
 
 // ReadDir lists a directory, sorted by name.
-func (f *files) ReadDir(name string) ([]fs.DirEntry, error) {
-	e, err := f.lookup("readdir", name)
+func (s *Snapshot) ReadDir(name string) ([]fs.DirEntry, error) {
+	e, err := s.lookup("readdir", name)
 	if err != nil {
 		return nil, err
 	}
 	if e.dir == nil {
 		return nil, &fs.PathError{Op: "readdir", Path: name, Err: errors.New("not a directory")}
 	}
-	return f.list(name, e.dir), nil
+	return s.list(name, e.dir), nil
 }
 
 // Stat describes a file or directory. Symbolic links are not followed.
-func (f *files) Stat(name string) (fs.FileInfo, error) {
-	e, err := f.lookup("stat", name)
+func (s *Snapshot) Stat(name string) (fs.FileInfo, error) {
+	e, err := s.lookup("stat", name)
 	if err != nil {
 		return nil, err
 	}
-	info, err := f.info(name, e)
+	info, err := s.info(name, e)
 	if err != nil {
 		return nil, &fs.PathError{Op: "stat", Path: name, Err: err}
 	}
@@ -133,30 +119,30 @@ func (f *files) Stat(name string) (fs.FileInfo, error) {
 }
 
 // Lstat is the same as Stat.
-func (f *files) Lstat(name string) (fs.FileInfo, error) { return f.Stat(name) }
+func (s *Snapshot) Lstat(name string) (fs.FileInfo, error) { return s.Stat(name) }
 
 // ReadLink returns the target of a symbolic link.
-func (f *files) ReadLink(name string) (string, error) {
-	e, err := f.lookup("readlink", name)
+func (s *Snapshot) ReadLink(name string) (string, error) {
+	e, err := s.lookup("readlink", name)
 	if err != nil {
 		return "", err
 	}
 	if e.mode != filemode.Symlink {
 		return "", &fs.PathError{Op: "readlink", Path: name, Err: fs.ErrInvalid}
 	}
-	text, err := f.content.link(name, e)
+	text, err := s.objects.blob(e.id)
 	if err != nil {
 		return "", &fs.PathError{Op: "readlink", Path: name, Err: err}
 	}
-	return text, nil
+	return string(text), nil
 }
 
 // lookup finds a path. Unlike io/fs, Git allows names that are not UTF-8.
-func (f *files) lookup(op, name string) (entry, error) {
+func (s *Snapshot) lookup(op, name string) (entry, error) {
 	if !fs.ValidPath(strings.ToValidUTF8(name, "?")) {
 		return entry{}, &fs.PathError{Op: op, Path: name, Err: fs.ErrInvalid}
 	}
-	e, ok := f.root.find(name)
+	e, ok := s.root.find(name)
 	if !ok {
 		return entry{}, &fs.PathError{Op: op, Path: name, Err: fs.ErrNotExist}
 	}
@@ -164,27 +150,27 @@ func (f *files) lookup(op, name string) (entry, error) {
 }
 
 // regular returns the content of an entry, or an error if it is not a regular file.
-func (f *files) regular(name string, e entry) ([]byte, error) {
+func (s *Snapshot) regular(e entry) ([]byte, error) {
 	if !fileMode(e).IsRegular() {
 		return nil, errNotRegular
 	}
-	return f.content.read(name, e)
+	return s.objects.blob(e.id)
 }
 
-func (f *files) info(name string, e entry) (fileInfo, error) {
+func (s *Snapshot) info(name string, e entry) (fileInfo, error) {
 	info := fileInfo{name: path.Base(name), mode: fileMode(e)}
 	if !info.mode.IsRegular() {
 		return info, nil
 	}
 	var err error
-	info.size, err = f.content.size(name, e)
+	info.size, err = s.objects.EncodedObjectSize(e.id)
 	return info, err
 }
 
-func (f *files) list(name string, t *tree) []fs.DirEntry {
+func (s *Snapshot) list(name string, t *tree) []fs.DirEntry {
 	var out []fs.DirEntry
 	for e := range t.all() {
-		out = append(out, &dirEntry{files: f, path: path.Join(name, e.name), entry: e})
+		out = append(out, &dirEntry{snapshot: s, path: path.Join(name, e.name), entry: e})
 	}
 	slices.SortFunc(out, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
 	return out
@@ -226,15 +212,15 @@ func (i fileInfo) IsDir() bool        { return i.mode.IsDir() }
 func (i fileInfo) Sys() any           { return nil }
 
 type dirEntry struct {
-	files *files
-	path  string
-	entry entry
+	snapshot *Snapshot
+	path     string
+	entry    entry
 }
 
 func (d *dirEntry) Name() string               { return d.entry.name }
 func (d *dirEntry) IsDir() bool                { return d.entry.dir != nil }
 func (d *dirEntry) Type() fs.FileMode          { return fileMode(d.entry).Type() }
-func (d *dirEntry) Info() (fs.FileInfo, error) { return d.files.info(d.path, d.entry) }
+func (d *dirEntry) Info() (fs.FileInfo, error) { return d.snapshot.info(d.path, d.entry) }
 
 // FileInfo returns the description of a file that has neither a size nor a time.
 func FileInfo(name string, mode fs.FileMode) fs.FileInfo { return fileInfo{name: name, mode: mode} }

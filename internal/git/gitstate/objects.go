@@ -10,6 +10,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
 	"github.com/go-git/go-git/v5/plumbing/storer"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/clone"
 )
 
 // objects is the object store of a run. It looks for an object in memory first, and then on disk.
@@ -38,7 +40,7 @@ type objects struct {
 
 var _ storer.EncodedObjectStorer = (*objects)(nil)
 
-func openObjects(dir string, c *Clone) (*objects, error) {
+func openObjects(dir string, c *clone.Clone) (*objects, error) {
 	disk, err := openDisk(dir, c)
 	if err != nil {
 		return nil, fmt.Errorf("private Git repository: %w", err)
@@ -52,7 +54,7 @@ func openObjects(dir string, c *Clone) (*objects, error) {
 		complete: map[plumbing.Hash]bool{},
 		refused:  map[plumbing.Hash]bool{},
 		disk:     disk,
-		partial:  c != nil && c.partial,
+		partial:  c.Partial(),
 
 		completeTrees: map[plumbing.Hash]bool{},
 	}, nil

@@ -16,7 +16,7 @@ import (
 // A Remote reads the branches of the state repository and remembers their heads.
 type Remote struct {
 	conn     *transport.Remote
-	clone    *Clone // nil without a clone
+	local    *cloneResolver
 	objects  *objects
 	expected expectedCommits
 

@@ -6,12 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
-	"github.com/go-git/go-git/v5/plumbing/storer"
 )
 
 // Resolve returns the full ID of the commit that "git rev-parse" finds for a revision in the clone. A full ID, a tag or a branch
@@ -49,24 +47,7 @@ func (s *Store) resolveInClone(ctx context.Context, revision string) (string, er
 		}
 		return id.String(), nil
 	}
-	return s.Clone.resolveCommit(ctx, s.objects, revision)
-}
-
-// resolveCommit is like resolve, but returns errors that are written for the user.
-func (c *Clone) resolveCommit(ctx context.Context, o *objects, revision string) (string, error) {
-	if c == nil {
-		return "", fmt.Errorf("revision %q is not a full commit id, and there is no clone to look it up in", revision)
-	}
-	id, err := c.resolve(ctx, o, revision)
-	switch {
-	case errors.Is(err, errAmbiguous):
-		return "", fmt.Errorf("revision %q: %w; use more digits", revision, err)
-	case revision == "HEAD" && errors.Is(err, plumbing.ErrReferenceNotFound):
-		return "", errUnborn
-	case err != nil:
-		return "", fmt.Errorf("revision %q does not name a commit in the clone; use a branch, a tag or a full commit id", revision)
-	}
-	return id.String(), nil
+	return s.local.resolveCommit(ctx, revision)
 }
 
 // ResolveIn returns the full ID of a commit in the history of head. revision is a full ID, an abbreviation that is unique in
@@ -106,116 +87,9 @@ func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, e
 }
 
 var (
-	errAmbiguous   = errors.New("several commits begin with these digits")
-	abbreviation   = regexp.MustCompile(`^[0-9a-fA-F]{4,39}$`)
-	simpleRevision = regexp.MustCompile(`^([^~^]+)((?:[~^][0-9]*)*)$`)
-	parentStep     = regexp.MustCompile(`[~^][0-9]*`)
+	errAmbiguous = errors.New("several commits begin with these digits")
+	abbreviation = regexp.MustCompile(`^[0-9a-fA-F]{4,39}$`)
 )
-
-// resolve returns the commit that a revision names. It reads HEAD only once, which saves processes and keeps a run on one commit
-// while the user makes another.
-func (c *Clone) resolve(ctx context.Context, o *objects, revision string) (plumbing.Hash, error) {
-	if revision != "HEAD" {
-		return c.revParse(ctx, o, revision)
-	}
-	c.headMu.Lock()
-	defer c.headMu.Unlock()
-	if c.head.IsZero() {
-		id, err := c.readHead(ctx, o)
-		if err != nil {
-			return plumbing.ZeroHash, err
-		}
-		c.head = id
-	}
-	return c.head, nil
-}
-
-func (c *Clone) readHead(ctx context.Context, o *objects) (plumbing.Hash, error) {
-	if list, err := c.refList(); err == nil && !list.ids["HEAD"].IsZero() {
-		return o.peel(list.ids["HEAD"])
-	}
-	return c.revParse(ctx, o, "HEAD")
-}
-
-// revParse returns the commit that a revision names for "git rev-parse", peeling tags.
-func (c *Clone) revParse(ctx context.Context, o *objects, revision string) (plumbing.Hash, error) {
-	if strings.HasPrefix(revision, "-") {
-		return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
-	}
-	out, err := c.git(ctx, nil, "rev-parse", "--verify", "--quiet", revision)
-	if id := strings.TrimSpace(string(out)); err == nil && plumbing.IsHash(id) {
-		return o.peel(plumbing.NewHash(id))
-	}
-	return c.resolveWithoutGit(o, revision) // Git may be missing, and does not see the history that we fetched
-}
-
-// resolveWithoutGit accepts a ref or commit ID followed by ~N and ^N, and refuses all other syntax. go-git's own
-// resolver is not used because it ignores suffixes that it does not implement, such as @{upstream}.
-func (c *Clone) resolveWithoutGit(o *objects, revision string) (plumbing.Hash, error) {
-	parts := simpleRevision.FindStringSubmatch(revision)
-	if parts == nil || checkBranch(parts[1]) != nil {
-		return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
-	}
-	id, err := c.resolveName(o, parts[1])
-	if err != nil {
-		return plumbing.ZeroHash, err
-	}
-	for _, step := range parentStep.FindAllString(parts[2], -1) {
-		if id, err = o.followStep(id, step); err != nil {
-			return plumbing.ZeroHash, err
-		}
-	}
-	return o.peel(id)
-}
-
-// followStep applies one suffix of a revision to a commit. ~N selects the Nth first-parent ancestor, and ^N the Nth parent.
-func (o *objects) followStep(id plumbing.Hash, step string) (plumbing.Hash, error) {
-	n, err := strconv.Atoi(cmp.Or(step[1:], "1"))
-	if err != nil {
-		return plumbing.ZeroHash, err
-	}
-	generations := n
-	parent := 1
-	if step[0] == '^' {
-		generations = min(n, 1) // ^0 is the commit itself
-		parent = n
-	}
-	for range generations {
-		commit, err := o.commit(id)
-		if err != nil {
-			return plumbing.ZeroHash, err
-		}
-		if parent > len(commit.ParentHashes) {
-			return plumbing.ZeroHash, plumbing.ErrObjectNotFound
-		}
-		id = commit.ParentHashes[parent-1]
-	}
-	return id, nil
-}
-
-// resolveName returns the commit for a name without suffixes. As in Git, it tries a full ID, then a ref, then an abbreviated ID.
-func (c *Clone) resolveName(o *objects, name string) (plumbing.Hash, error) {
-	if plumbing.IsHash(name) {
-		return o.peel(plumbing.NewHash(name))
-	}
-	if name == "@" {
-		name = "HEAD"
-	}
-	for _, rule := range plumbing.RefRevParseRules {
-		ref, err := storer.ResolveReference(c.refs(), plumbing.ReferenceName(fmt.Sprintf(rule, name)))
-		if err == nil && !ref.Hash().IsZero() {
-			return o.peel(ref.Hash())
-		}
-	}
-	if abbreviation.MatchString(name) {
-		candidates, err := o.disk.withPrefix(name)
-		if err != nil {
-			return plumbing.ZeroHash, err
-		}
-		return o.uniqueCommit(candidates, name)
-	}
-	return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
-}
 
 // peel follows annotated tags, and fails unless they end at a commit.
 func (o *objects) peel(id plumbing.Hash) (plumbing.Hash, error) {
@@ -258,4 +132,42 @@ func (h *History) expand(ctx context.Context, from plumbing.Hash, digits string)
 		return plumbing.ZeroHash, err
 	}
 	return h.objects.uniqueCommit(commits, digits)
+}
+
+// remoteCommit returns the commit of a tag or branch of the remote, or "" if it has none of that name. The first answer for a name
+// stays, so that a run uses the commit that it has checked even if the branch moves.
+func (s *Store) remoteCommit(ctx context.Context, name string) (string, error) {
+	candidates := remoteRefsFor(name, s.remoteName)
+	if s.offline || len(candidates) == 0 {
+		return "", nil
+	}
+	s.namesMu.Lock()
+	defer s.namesMu.Unlock()
+	if commit, known := s.names[name]; known {
+		return commit, nil
+	}
+	if _, err := listRefs(ctx, s.Remote.conn); err != nil {
+		return "", fmt.Errorf("revision %q does not name a commit in the clone, and the remote cannot be read: %w", name, err)
+	}
+	peeled := s.Remote.conn.Refs()
+	for _, ref := range candidates {
+		if id, ok := peeled[ref]; ok {
+			s.names[name] = id.String()
+			return id.String(), nil
+		}
+	}
+	return "", nil
+}
+
+// remoteRefsFor returns the refs of the remote that a name may mean, in Git's order. These are only tags and branches: other refs, such
+// as those of pull requests, can be created without write access.
+func remoteRefsFor(name, remote string) []string {
+	const tagsPrefix = "refs/tags/"
+	switch {
+	case strings.HasPrefix(name, tagsPrefix), strings.HasPrefix(name, headsPrefix):
+		return []string{name}
+	case name == "HEAD", strings.HasPrefix(name, "refs/"), checkBranch(name) != nil:
+		return nil
+	}
+	return []string{tagsPrefix + name, headsPrefix + name, headsPrefix + strings.TrimPrefix(name, remote+"/")}
 }

@@ -13,7 +13,7 @@ import (
 
 // A Snapshot is the immutable tree of one commit, as an [fs.FS] that reads files on demand.
 type Snapshot struct {
-	files
+	root     *tree
 	objects  *objects
 	revision string
 	message  string
@@ -32,7 +32,7 @@ var (
 
 // EmptySnapshot represents a missing ref: it has no files and the revision "".
 func EmptySnapshot() *Snapshot {
-	return &Snapshot{files: files{root: &tree{plain: true}}}
+	return &Snapshot{root: &tree{plain: true}}
 }
 
 // Revision returns the full commit ID, or "" for the empty snapshot.
@@ -119,23 +119,13 @@ func (o *objects) snapshot(id plumbing.Hash) (*Snapshot, error) {
 
 func (o *objects) newSnapshot(c *object.Commit, root *tree) *Snapshot {
 	s := &Snapshot{
-		files: files{root: root, content: blobs{o}}, objects: o, revision: c.Hash.String(), message: c.Message,
+		root: root, objects: o, revision: c.Hash.String(), message: c.Message,
 		author: c.Author.Name, when: c.Committer.When, pickedFrom: pickedFrom(c),
 	}
 	for _, p := range c.ParentHashes {
 		s.parents = append(s.parents, p.String())
 	}
 	return s
-}
-
-// blobs reads the content of a snapshot's files from the object store.
-type blobs struct{ objects *objects }
-
-func (b blobs) read(_ string, e entry) ([]byte, error) { return b.objects.blob(e.id) }
-func (b blobs) size(_ string, e entry) (int64, error)  { return b.objects.EncodedObjectSize(e.id) }
-func (b blobs) link(_ string, e entry) (string, error) {
-	text, err := b.objects.blob(e.id)
-	return string(text), err
 }
 
 func parseRevision(revision string) (plumbing.Hash, error) {

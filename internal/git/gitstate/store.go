@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/format/config"
 
+	"github.com/gitopsctr/gitopsctr/internal/git/clone"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
@@ -59,7 +59,7 @@ type Options struct {
 // A Store is one run's view of a repository. Its own methods look up commits in the clone, the remote and external repositories.
 // Its fields read branches, search history, and create and publish commits. All are safe for concurrent use.
 type Store struct {
-	Clone     *Clone // nil without a clone
+	Clone     *clone.Clone // nil without a clone
 	Remote    *Remote
 	History   *History
 	Committer *Committer
@@ -67,6 +67,7 @@ type Store struct {
 	Externals *Externals
 
 	objects *objects
+	local   *cloneResolver
 	tempDir string // removed by Close
 
 	remoteName string
@@ -80,31 +81,26 @@ type Store struct {
 func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	o.setDefaults()
 	s := &Store{remoteName: o.RemoteName, offline: o.Offline, names: map[string]string{}}
-	externalOptions := transport.Options{
-		Credentials: o.Credentials, Environ: o.Environ, IdleTimeout: o.Timeout, MaxWait: min(maxReadWait, o.Retry.Window),
-	}
-	externalOptions.Credentials.WarnUnusedToken = false // the token is meant for the state remote
-	var settings *config.Config
 	if o.Workspace != "" {
-		if s.Clone, err = openClone(o.Workspace); err != nil {
+		if s.Clone, err = clone.Open(o.Workspace, o.Environ); err != nil {
 			return nil, err
 		}
-		s.Clone.environ = o.Environ
-		settings = s.Clone.settings()
-		if err := s.Clone.checkObjectFormat(settings); err != nil {
-			return nil, err
-		}
-		externalOptions.Dir = s.Clone.root
-		externalOptions.Git = s.Clone.git
-		externalOptions.Untrusted = s.Clone.untrusted
-		o.Credentials.Web.Proxy = settings.Section("remote").Subsection(o.RemoteName).Option("proxy")
+	}
+	externalOptions := s.Clone.TransportOptions()
+	externalOptions.Credentials = o.Credentials
+	externalOptions.Credentials.WarnUnusedToken = false // the token is meant for the state remote
+	externalOptions.Environ = o.Environ
+	externalOptions.IdleTimeout = o.Timeout
+	externalOptions.MaxWait = min(maxReadWait, o.Retry.Window)
+	if s.Clone != nil {
+		o.Credentials.Web.Proxy = s.Clone.Proxy(o.RemoteName)
 	}
 	url := o.RemoteURL
 	if url == "" {
 		if s.Clone == nil {
 			return nil, errors.New("no remote repository: neither a clone nor a remote URL is given")
 		}
-		if url, err = s.Clone.remoteURL(ctx, o.RemoteName); err != nil {
+		if url, err = s.Clone.RemoteURL(ctx, o.RemoteName); err != nil {
 			return nil, err
 		}
 	}
@@ -123,9 +119,10 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 		return nil, errors.Join(err, os.RemoveAll(s.tempDir))
 	}
 
-	s.Remote = &Remote{conn: conn, clone: s.Clone, objects: s.objects, heads: map[string]plumbing.Hash{}}
+	s.local = &cloneResolver{clone: s.Clone, objects: s.objects}
+	s.Remote = &Remote{conn: conn, local: s.local, objects: s.objects, heads: map[string]plumbing.Hash{}}
 	s.History = &History{objects: s.objects, remote: s.Remote, log: map[plumbing.Hash]LogEntry{}, nodes: map[plumbing.Hash]node{}}
-	if s.Clone.lacksHistory() && !s.offline {
+	if s.Clone.LacksHistory() && !s.offline {
 		s.History.budget.left = bestEffortFetches
 		s.History.budget.timeLeft = bestEffortTime
 	}
@@ -135,7 +132,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 		additional: map[string]AdditionalRefsFunc{}, accepted: map[string]int{},
 	}
 	if o.RemoteURL == "" {
-		s.Publisher.pushURLErr = s.Clone.checkPushURL(ctx, settings, o.RemoteName, url, conn.String())
+		s.Publisher.pushURLErr = s.Clone.CheckPushURL(ctx, o.RemoteName, url, conn.String())
 	}
 	s.Externals = &Externals{
 		clone: s.Clone, remote: s.Remote, options: externalOptions, override: o.ExternalCredentials, opened: map[string]*External{},
@@ -200,10 +197,7 @@ const maxLastWith = 10_000
 // LastWith returns the newest commit in the first-parent history of HEAD that has one of the named files, and that file's name.
 // It returns nil if there is none, or if a commit on the way cannot be read without fetching.
 func (s *Store) LastWith(names ...string) (commit *Snapshot, file string) {
-	if s.Clone == nil {
-		return nil, ""
-	}
-	id, err := s.Clone.resolve(context.Background(), s.objects, "HEAD")
+	id, err := s.local.resolve(context.Background(), "HEAD")
 	if err != nil {
 		return nil, ""
 	}
@@ -223,4 +217,24 @@ func (s *Store) LastWith(names ...string) (commit *Snapshot, file string) {
 		id = plumbing.NewHash(commit.parents[0])
 	}
 	return nil, ""
+}
+
+// KnownBranch is [Store.Known] for the full name of a local or remote-tracking branch. It does not see the changes that were made after
+// the run's first question about the clone's refs.
+func (s *Store) KnownBranch(ctx context.Context, ref string) (*Snapshot, bool) {
+	if s.Clone == nil {
+		return nil, false
+	}
+	head, err := s.Clone.ListedRef(ref)
+	if err != nil { // a damaged ref does not hide the others
+		return s.Known(ctx, ref)
+	}
+	if head.IsZero() {
+		return nil, false
+	}
+	commit, err := s.objects.peel(head)
+	if err != nil {
+		return nil, false
+	}
+	return s.Stored(commit.String())
 }

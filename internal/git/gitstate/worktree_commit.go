@@ -10,6 +10,8 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/filemode"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/clone"
 )
 
 // CommitWorktree returns a commit on top of HEAD with the working directory's edits, deletions and new files that are not
@@ -42,20 +44,21 @@ func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 }
 
 // filesToCommit returns the files of the working directory by path, and stores the content of those that differ from head.
-func (s *Store) filesToCommit(ctx context.Context, head *Snapshot, work *Worktree) (map[string]File, error) {
+func (s *Store) filesToCommit(ctx context.Context, head *Snapshot, work *clone.Worktree) (map[string]File, error) {
 	// Files that Git considers unchanged keep their blobs, whatever line-ending conversion or a sparse checkout did to them.
 	modified, known := s.Clone.Modified(ctx, nil)
 	files := map[string]File{}
 	for _, f := range head.Files("") {
 		_, changed := slices.BinarySearch(modified, f.Path)
 		unchanged := known && !changed
-		if unchanged || worktreeMode(f.Mode) == filemode.Submodule {
+		if unchanged || entryMode(f.Mode) == filemode.Submodule {
 			files[f.Path] = f
 		}
 	}
-	for _, f := range work.Files("") {
-		if worktreeMode(f.Mode) == filemode.Submodule {
-			if commit, checkedOut := s.Clone.submoduleHead(ctx, f.Path); checkedOut {
+	for _, listed := range work.Files() {
+		f := File{Path: listed.Path, Mode: listed.Mode}
+		if entryMode(f.Mode) == filemode.Submodule {
+			if commit, checkedOut := s.Clone.SubmoduleHead(ctx, f.Path); checkedOut {
 				f.Blob = commit
 				files[f.Path] = f
 			}
@@ -64,7 +67,7 @@ func (s *Store) filesToCommit(ctx context.Context, head *Snapshot, work *Worktre
 		if _, unchanged := files[f.Path]; unchanged {
 			continue
 		}
-		data, err := work.blobContent(f)
+		data, err := blobContent(work, listed)
 		if err != nil {
 			return nil, fmt.Errorf("read the working directory: %w", err)
 		}
@@ -74,14 +77,8 @@ func (s *Store) filesToCommit(ctx context.Context, head *Snapshot, work *Worktre
 	return files, nil
 }
 
-// submoduleHead returns the commit that is checked out in a submodule's directory.
-func (c *Clone) submoduleHead(ctx context.Context, dir string) (commit string, checkedOut bool) {
-	out, err := c.git(ctx, nil, "--git-dir="+dir+"/.git", "rev-parse", "--verify", "HEAD")
-	return strings.TrimSpace(string(out)), err == nil
-}
-
 // blobContent returns the bytes that Git stores for a file: its content, or the target of a symbolic link.
-func (w *Worktree) blobContent(f File) ([]byte, error) {
+func blobContent(w *clone.Worktree, f clone.File) ([]byte, error) {
 	if f.Mode&fs.ModeSymlink == 0 {
 		return w.ReadFile(f.Path)
 	}
@@ -96,7 +93,7 @@ func (c *Committer) treeOfFiles(files map[string]File) *tree {
 	for path, f := range files {
 		name, rest, nested := strings.Cut(path, "/")
 		if !nested {
-			entries = append(entries, entry{name: name, mode: worktreeMode(f.Mode), id: plumbing.NewHash(f.Blob)})
+			entries = append(entries, entry{name: name, mode: entryMode(f.Mode), id: plumbing.NewHash(f.Blob)})
 			continue
 		}
 		if dirs[name] == nil {
@@ -110,4 +107,18 @@ func (c *Committer) treeOfFiles(files map[string]File) *tree {
 	}
 	slices.SortFunc(entries, entry.compare)
 	return c.objects.withChunks(newChunks(entries))
+}
+
+// entryMode converts a file mode to the mode of a Git tree entry.
+func entryMode(m fs.FileMode) filemode.FileMode {
+	switch {
+	case m&fs.ModeSymlink != 0:
+		return filemode.Symlink
+	case !m.IsRegular():
+		return filemode.Submodule
+	case m&0o111 != 0:
+		return filemode.Executable
+	default:
+		return filemode.Regular
+	}
 }

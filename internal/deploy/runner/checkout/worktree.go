@@ -54,7 +54,7 @@ func (c *Checkout) worktree(ctx context.Context) worktree {
 			}
 			defer func() { _ = files.Close() }()
 			paths := &source.Paths{}
-			for _, file := range files.Files("") {
+			for _, file := range files.Files() {
 				paths.Add(file.Path)
 			}
 			return paths

@@ -1,4 +1,4 @@
-package gitstate_test
+package clone_test
 
 import (
 	"io/fs"
@@ -91,10 +91,12 @@ func TestForeignCloneRunsNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = work.Close() }()
-	if files := work.Files(""); len(files) != 3 {
+	if files := work.Files(); len(files) != 3 {
 		t.Errorf("files are %v", files)
 	}
-	gitstate.AskForCredentials(t.Context(), s)
+	git := s.Clone.TransportOptions().Git // these commands look up credentials
+	_, _ = git(t.Context(), []byte("url="+s.Remote.URL()+"\n\n"), "credential", "fill")
+	_, _ = git(t.Context(), nil, "config", "--get-urlmatch", "http", s.Remote.URL())
 	if _, err := os.Stat(canary); !os.IsNotExist(err) {
 		t.Error("something that the clone's configuration names has run")
 	}

@@ -1,4 +1,4 @@
-package gitstate
+package clone
 
 import (
 	"bytes"
@@ -70,4 +70,10 @@ func withPaths(paths []string, args ...string) []string {
 		args = append(args, ":(literal)"+p)
 	}
 	return args
+}
+
+// SubmoduleHead returns the commit that is checked out in a submodule's directory.
+func (c *Clone) SubmoduleHead(ctx context.Context, dir string) (commit string, checkedOut bool) {
+	out, err := c.git(ctx, nil, "--git-dir="+dir+"/.git", "rev-parse", "--verify", "HEAD")
+	return strings.TrimSpace(string(out)), err == nil
 }

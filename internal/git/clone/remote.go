@@ -1,6 +1,7 @@
-package gitstate
+package clone
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -8,38 +9,41 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/go-git/go-git/v5/plumbing/format/config"
+	"github.com/go-git/go-git/v5/config"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// settings reads the clone's configuration file. An unreadable file counts as empty.
-func (c *Clone) settings() *config.Config {
-	settings := config.New()
+// RemoteURL returns a remote's URL with insteadOf rules applied. Without Git, only the clone's own configuration is read.
+func (c *Clone) RemoteURL(ctx context.Context, name string) (string, error) {
+	if url := c.gitConfig().literalURL(name); url != "" {
+		return url, nil
+	}
+	if out, err := c.git(ctx, nil, "remote", "get-url", "--", name); err == nil {
+		if url := strings.TrimSpace(string(out)); url != "" {
+			return url, nil
+		}
+	}
 	file, err := os.Open(filepath.Join(c.commonDir, "config"))
 	if err != nil {
-		return settings
+		return "", fmt.Errorf("remote %q: %w", name, err)
 	}
 	defer func() { _ = file.Close() }()
-	if err := config.NewDecoder(file).Decode(settings); err != nil {
-		return config.New()
+	cfg, err := config.ReadConfig(file)
+	if err != nil {
+		return "", fmt.Errorf("remote %q: the clone's configuration cannot be read: %w", name, err)
 	}
-	return settings
+	r, ok := cfg.Remotes[name]
+	if !ok || len(r.URLs) == 0 {
+		return "", fmt.Errorf("the clone has no remote %q; add it with: git remote add %s URL", name, name)
+	}
+	return r.URLs[0], nil
 }
 
-// checkObjectFormat returns an error unless the clone uses SHA-1 object IDs.
-func (c *Clone) checkObjectFormat(settings *config.Config) error {
-	if format := settings.Section("extensions").Option("objectformat"); format != "" && !strings.EqualFold(format, "sha1") {
-		return fmt.Errorf("the repository %s has the object format %s, which is not supported: desired and observed documents name commits and files by SHA-1; use a repository with SHA-1",
-			c.root, strings.ToLower(format))
-	}
-	return nil
-}
-
-// checkPushURL returns an error if a remote has push URLs and none of them names the repository at fetchURL. shown is fetchURL
+// CheckPushURL returns an error if a remote has push URLs and none of them names the repository at fetchURL. shown is fetchURL
 // without credentials, for the message.
-func (c *Clone) checkPushURL(ctx context.Context, settings *config.Config, name, fetchURL, shown string) error {
-	pushURLs := settings.Section("remote").Subsection(name).OptionAll("pushurl")
+func (c *Clone) CheckPushURL(ctx context.Context, name, fetchURL, shown string) error {
+	pushURLs := c.settings().Section("remote").Subsection(name).OptionAll("pushurl")
 	if len(pushURLs) == 0 {
 		return nil
 	}
@@ -99,10 +103,30 @@ func (c *Clone) home() string {
 	return ""
 }
 
-// UserName returns Git's user.name, or "". Without Git, only the clone's own configuration is read.
-func (c *Clone) UserName() string {
-	if name, ok := c.gitConfig().last("user.name"); ok {
-		return name
+// Proxy returns the setting remote.NAME.proxy of the clone's own configuration, or "".
+func (c *Clone) Proxy(name string) string {
+	return c.settings().Section("remote").Subsection(name).Option("proxy")
+}
+
+// TransportOptions returns the options with which a connection reads the clone's settings and asks its credential helpers.
+func (c *Clone) TransportOptions() transport.Options {
+	if c == nil {
+		return transport.Options{}
 	}
-	return c.settings().Section("user").Option("name")
+	return transport.Options{Dir: c.root, Git: c.git, Untrusted: c.untrusted}
+}
+
+// ResolveAddress makes a path absolute, and applies Git's insteadOf rules to any other address.
+func (c *Clone) ResolveAddress(ctx context.Context, address string) string {
+	if transport.IsPath(address) {
+		return transport.LocalPath(address, c.Root(), c.home())
+	}
+	if c == nil {
+		return address
+	}
+	out, err := c.git(ctx, nil, "ls-remote", "--get-url", "--", address)
+	if err != nil {
+		return address // Git may not be installed
+	}
+	return cmp.Or(strings.TrimSpace(string(out)), address)
 }

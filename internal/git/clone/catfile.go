@@ -1,4 +1,4 @@
-package gitstate
+package clone
 
 import (
 	"bufio"
@@ -6,17 +6,18 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"path/filepath"
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
 )
 
-// A catFile reads the clone's objects through "git cat-file --batch". It covers the layouts that go-git cannot read, such
+// A CatFile reads the clone's objects through "git cat-file --batch". It covers the layouts that go-git cannot read, such
 // as the packs of "git maintenance", version 1 indexes and a repack during the run.
 //
 // Git runs in the private repository with only the clone's object directory attached, so the clone's configuration,
-// replacement refs and promisor remotes have no effect. A catFile is not safe for concurrent use.
-type catFile struct {
+// replacement refs and promisor remotes have no effect. A CatFile is not safe for concurrent use.
+type CatFile struct {
 	gitDir, objectDir string
 	environ           []string
 
@@ -25,18 +26,23 @@ type catFile struct {
 	out *bufio.Reader
 }
 
-// read returns an object, and restarts Git once if the request fails. It returns plumbing.ErrObjectNotFound for a missing
+// CatFile returns a reader of the clone's objects that runs Git in gitDir, a private bare repository. The caller must close it.
+func (c *Clone) CatFile(gitDir string) *CatFile {
+	return &CatFile{gitDir: gitDir, objectDir: filepath.Join(c.commonDir, "objects"), environ: c.environ}
+}
+
+// Read returns an object, and restarts Git once if the request fails. It returns plumbing.ErrObjectNotFound for a missing
 // object, and exec.ErrNotFound if Git is not installed.
-func (c *catFile) read(id plumbing.Hash) (plumbing.EncodedObject, error) {
+func (c *CatFile) Read(id plumbing.Hash) (plumbing.EncodedObject, error) {
 	obj, err := c.request(id)
 	if err != nil && !errors.Is(err, plumbing.ErrObjectNotFound) {
-		c.close() // Ctrl+C in a terminal also ends Git, while the cancelled run still has results to publish
+		c.Close() // Ctrl+C in a terminal also ends Git, while the cancelled run still has results to publish
 		obj, err = c.request(id)
 	}
 	return obj, err
 }
 
-func (c *catFile) request(id plumbing.Hash) (plumbing.EncodedObject, error) {
+func (c *CatFile) request(id plumbing.Hash) (plumbing.EncodedObject, error) {
 	if err := c.start(); err != nil {
 		return nil, err
 	}
@@ -69,7 +75,7 @@ func (c *catFile) request(id plumbing.Hash) (plumbing.EncodedObject, error) {
 }
 
 // start starts Git unless it is running.
-func (c *catFile) start() (err error) {
+func (c *CatFile) start() (err error) {
 	if c.cmd != nil {
 		return nil
 	}
@@ -91,8 +97,8 @@ func (c *catFile) start() (err error) {
 	return nil
 }
 
-// close stops Git. It only reads, so its exit status does not matter.
-func (c *catFile) close() {
+// Close stops Git. It only reads, so its exit status does not matter.
+func (c *CatFile) Close() {
 	if c.cmd != nil {
 		_ = c.in.Close()
 		_ = c.cmd.Process.Kill()

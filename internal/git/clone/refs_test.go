@@ -1,4 +1,4 @@
-package gitstate_test
+package clone_test
 
 import (
 	"os"
