@@ -25,7 +25,7 @@ func (e *Engine) Apply(ctx context.Context, r apply.Request) (operation.Outcome,
 
 // Promote publishes or previews a promotion.
 func (e *Engine) Promote(ctx context.Context, r promote.Request) (operation.Outcome, error) {
-	outcome, err := e.promote.Promote(ctx, e.withReview(r))
+	outcome, err := e.promote.Promote(ctx, withReview(r, e.runner.Review))
 	return outcome, e.explainRefusal(ctx, environment.Target{Environment: r.To}, err)
 }
 

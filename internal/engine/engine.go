@@ -6,9 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -19,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/changegate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
@@ -31,15 +30,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/setup"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/engine/status"
-	"github.com/gitopsctr/gitopsctr/internal/git/clone"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/git/push"
-	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
 // Config holds the engine's external dependencies and settings.
@@ -103,16 +96,9 @@ type Engine struct {
 	// runner calls the drivers.
 	runner *runner.Executor
 	// changes publishes to desired branches.
-	changes *publish.Publisher
-	root    string
-	// dir is the worktree's directory, and work has the files in it. Neither gives access to paths outside the
-	// worktree.
-	dir  *os.Root
-	work *authored.Tree
-	// worktree lists the files that Git does not ignore. It is nil until sources is first called.
-	worktree *clone.Worktree
-	// warned collects the emitted warnings.
-	warned warned
+	changes  *publish.Publisher
+	worktree *worktree
+	log      *eventLog
 
 	report    operation.Reporter
 	apply     *apply.Operation
@@ -125,11 +111,53 @@ type Engine struct {
 	rollback  *rollback.Operation
 }
 
-// Open prepares the engine: it finds the repository and opens the private object store.
+// Open prepares the engine: it finds the repository and opens the private object store. Each part is constructed from earlier parts only.
 func Open(ctx context.Context, c Config) (*Engine, error) {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
+	store, err := openStore(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	if c.Controller.By == "" && !c.Offline {
+		c.Controller.By = store.Clone.UserName()
+	}
+	work, err := openWorktree(store, c.Repository)
+	if err != nil {
+		return nil, errors.Join(err, store.Close())
+	}
+	log := &eventLog{masker: c.Masker, sink: c.Sink}
+	guard := secrets.NewGuard(secrets.Config{Job: c.Env, Mask: c.Masker, WorkflowSecrets: c.WorkflowSecrets, Drivers: c.Drivers, Store: store,
+		InstallSops: c.InstallSops, Directory: c.Directory})
+	environments := &environment.Repository{Store: store, Work: work.tree, Remote: cmp.Or(c.Git.RemoteName, "origin"), Job: c.Job,
+		Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner,
+		LostPin: log.lostPin, OnInvalid: log.invalidRules, OnRead: guard.DeclareDesired, CheckKind: kindCheck(c.Drivers)}
+	// Only the store is completed later: it looks for a lost commit in the repositories that the desired state names.
+	store.Externals.SetSourceRepositories(environments.SourceRepositories)
+	analyzer := ownership.NewAnalyzer(environments, c.Drivers)
+	documents := &builder.Reader{Store: store, Environments: environments, Analyzer: analyzer, Drivers: c.Drivers, Masker: c.Masker,
+		Log: builder.NewLog(log.emit), Root: work.root, Directory: c.Directory, Work: work.tree, Stdin: c.Stdin, Worktree: work.sources,
+		Commit: c.Controller.Revision, Scaffolding: setup.Checks()}
+	// The runner only reads documents. Building a candidate from them needs the runner in turn, to render payloads.
+	executor := runner.New(runner.Config{Settings: c.Settings, Environments: environments, Root: work.root, Repository: webAddress(store),
+		Emit: log.emit, Analyzer: analyzer, ForeignEdits: inputs.NewForeignEdits(documents.NewComparer()), NewComparer: documents.NewComparer,
+		Unpublished: releaselookup.DocumentFinder{Reader: documents.Trial()}.Unpublished, NewCounterpartFinder: documents.NewCounterpartFinder,
+	}, guard)
+	changes := &publish.Publisher{Environments: environments, Emit: log.emit, Mask: c.Masker.String, By: c.Controller.By,
+		OpenForge: c.OpenForge}
+
+	e := &Engine{Config: c, store: store, environments: environments, analyzer: analyzer, runner: executor, changes: changes,
+		worktree: work, log: log}
+	e.wire(documents.WithRunner(executor))
+	for _, w := range c.Warnings {
+		log.emit(w)
+	}
+	return e, nil
+}
+
+// openStore opens the private object store.
+func openStore(ctx context.Context, c Config) (*gitstate.Store, error) {
 	options := c.Git
 	options.Workspace = c.Repository
 	options.Dir = filepath.Join(c.Temp, "store.git")
@@ -138,100 +166,27 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	store, err := gitstate.Open(ctx, options)
 	if err != nil && c.Offline { // the clone may have no remote; an offline command needs none, so try a placeholder
 		options.RemoteURL = filepath.Join(c.Temp, "no-remote")
-		store, err = gitstate.Open(ctx, options)
+		return gitstate.Open(ctx, options)
 	}
-	if err != nil {
-		return nil, err
+	return store, err
+}
+
+// kindCheck returns environment.Repository.CheckKind. It is nil if the program has all drivers.
+func kindCheck(drivers driver.Registry) func(kind string) error {
+	if drivers.Complete() {
+		return nil
 	}
-	if c.Controller.By == "" && !c.Offline {
-		c.Controller.By = store.Clone.UserName()
-	}
-	e := &Engine{Config: c, store: store, root: store.Clone.Root()}
-	if e.dir, err = os.OpenRoot(e.root); err != nil {
-		return nil, errors.Join(fmt.Errorf("open the worktree: %w", err), store.Close())
-	}
-	files, ok := e.dir.FS().(authored.Files)
+	return drivers.CheckBuiltIn
+}
+
+// webAddress returns the address of the repository on its forge, or "" if the remote has none.
+func webAddress(store *gitstate.Store) string {
+	server, name, ok := publish.ForgeOf(store.Remote.URL())
 	if !ok {
-		return nil, errors.Join(fmt.Errorf("read the worktree: %w", errors.ErrUnsupported), e.Close())
+		return ""
 	}
-	e.work = authored.Follow(files)
-	e.work = e.work.Of(environment.HomeOf(e.work, directoryWithin(e.root, c.Repository)))
-	e.environments = &environment.Repository{Store: store, Queue: push.NewQueue(store, c.BatchWait), Work: e.work,
-		Remote: cmp.Or(options.RemoteName, "origin"), Job: c.Job, Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner}
-	e.environments.LostPin = func(pin pins.Pin) {
-		e.emit(report.Explain("the commit `%s` is still in use, but is not on the remote, so it cannot be kept", pin.Revision).
-			Quoting(pin.Name).Advising("push it to a branch again, or deploy the template at a commit that is there").Problem(report.Warning))
-	}
-	e.environments.OnInvalid = func(name, branch string, problem error) {
-		e.emit(report.Explain("`%s` has an invalid configuration for `%s`, so only its `destroy` applies, with the rules of the last valid version", branch, name).
-			Quoting(problem.Error()).Advising("correct it, or upgrade gitopsctr if a later release wrote it").Problem(report.Warning))
-	}
-	if !c.Drivers.Complete() {
-		e.environments.CheckKind = c.Drivers.CheckBuiltIn
-	}
-	e.analyzer = ownership.NewAnalyzer(e.environments, c.Drivers)
-	store.Externals.SetSourceRepositories(e.environments.SourceRepositories)
-	e.changes = &publish.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, By: c.Controller.By, OpenForge: c.OpenForge}
-	repository := ""
-	if server, name, ok := publish.ForgeOf(store.Remote.URL()); ok {
-		repository = server.Origin + "/" + name
-	}
-	newComparer := func() *inputs.Comparer { return inputs.NewComparer(e.environments, e.analyzer, c.Drivers) }
-	e.runner = runner.New(runner.Config{
-		Settings: c.Settings, Environments: e.environments, Root: e.root, Repository: repository, Emit: e.emit, Analyzer: e.analyzer,
-		ForeignEdits: inputs.NewForeignEdits(newComparer()), NewComparer: newComparer,
-		Unpublished: func(ctx context.Context, view *environment.View, commit string) runner.UnpublishedDocuments {
-			return releaselookup.Unpublished(ctx, e.apply.Builder.Trial(), view, commit)
-		},
-		NewCounterpartFinder: func(ctx context.Context, revision string) observed.CounterpartFinder {
-			return e.newDocumentReader(e.emit).NewCounterpartFinder(ctx, revision)
-		},
-	})
-	e.runner.Secrets.InstallSops = c.InstallSops
-	e.runner.Secrets.Directory = c.Directory
-	e.environments.OnRead = e.runner.Secrets.DeclareDesired
-	e.wire(e.newDocumentReader(e.emit))
-	for _, w := range c.Warnings {
-		e.emit(w)
-	}
-	return e, nil
+	return server.Origin + "/" + name
 }
 
-// newDocumentReader returns a reader of documents that sends its events to emit.
-func (e *Engine) newDocumentReader(emit func(report.Event)) *builder.Reader {
-	return &builder.Reader{Store: e.store, Environments: e.environments, Analyzer: e.analyzer, Drivers: e.Drivers, Runner: e.runner,
-		Masker: e.Masker, Log: builder.NewLog(emit), Root: e.root, Directory: e.Directory, Work: e.work, Stdin: e.Stdin, Worktree: e.sources,
-		Commit: e.Controller.Revision, Scaffolding: setup.Checks()}
-}
-
-// directoryWithin returns dir as a slash-separated path relative to root, or "." if it is outside root.
-func directoryWithin(root, dir string) string {
-	if real, err := filepath.EvalSymlinks(dir); err == nil { // root has its symbolic links resolved too
-		dir = real
-	}
-	if within, inside := authored.Within(root, dir); inside {
-		return within
-	}
-	return "."
-}
-
-// Close releases the store.
-func (e *Engine) Close() error {
-	err := errors.Join(e.dir.Close(), e.store.Close())
-	if e.worktree != nil {
-		err = errors.Join(err, e.worktree.Close())
-	}
-	return err
-}
-
-// sources returns the non-ignored worktree as a source tree. It is listed on first use, because most runs read a commit.
-func (e *Engine) sources(ctx context.Context) (source.Tree, error) {
-	if e.worktree == nil {
-		worktree, err := e.store.Clone.WorktreeFiles(ctx)
-		if err != nil {
-			return nil, err
-		}
-		e.worktree = worktree
-	}
-	return source.OfWorktree(e.worktree), nil
-}
+// Close releases the worktree and the store.
+func (e *Engine) Close() error { return errors.Join(e.worktree.close(), e.store.Close()) }

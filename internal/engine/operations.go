@@ -69,19 +69,19 @@ type (
 
 // wire constructs the operations. Each gets only those before it, so calls go in one direction.
 func (e *Engine) wire(documents *builder.Reader) {
-	envs := e.environments
-	e.Checkout = &Checkout{store: e.store, environments: envs, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
-	e.Setup = &setup.Operation{Store: e.store, Work: e.work, Root: e.root, Directory: e.Directory, Drivers: e.Drivers, Validator: e.validator(),
+	envs, work, root, emit := e.environments, e.worktree.tree, e.worktree.root, e.log.emit
+	e.Checkout = &Checkout{store: e.store, environments: envs, work: work, root: root, directory: e.Directory, emit: emit}
+	e.Setup = &setup.Operation{Store: e.store, Work: work, Root: root, Directory: e.Directory, Drivers: e.Drivers, Validator: e.validator(),
 		EnvironmentNames: e.Checkout.EnvironmentNames}
-	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
+	e.report = operation.Reporter{Emit: emit, Now: e.Now, Offline: e.Offline}
 	describer := &releasenotes.Describer{Environments: envs, Runner: e.runner}
-	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
+	confirm := operation.Confirmer{Prompt: e.Confirm, PlanPrompt: e.ConfirmPlans, MayPush: e.store.Publisher.CheckPushURL, Emit: emit}
 	restorer := rollback.Preparer{Store: e.store, Runner: e.runner}
 
 	applier := &apply.Operation{Environments: envs, Builder: documents, Publisher: e.changes, Runner: e.runner, Confirm: confirm, Report: e.report}
 	forecaster := &forecast.Operation{Environments: envs, Apply: applier, Runner: e.runner, Timeline: describer, Report: e.report}
 	promoter := &promote.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Report: e.report,
-		Sources: sourceenv.Reader{Store: e.store, Emit: e.emit}}
+		Sources: sourceenv.Reader{Store: e.store, Emit: emit}}
 	gatekeeper := &changegate.Operation{Environments: envs, Apply: applier, Promote: promoter, Rollbacks: restorer, Report: e.report}
 	converger := &converge.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Promote: promoter, Gate: gatekeeper,
 		Runner: e.runner, Timeline: describer, Confirm: confirm, Report: e.report}
@@ -91,13 +91,14 @@ func (e *Engine) wire(documents *builder.Reader) {
 	planner := &plan.Operation{Environments: envs, Apply: applier, Forecast: forecaster, Promote: promoter, Gate: gatekeeper, Stages: stages,
 		Runner: e.runner, Report: e.report}
 	reconciler := &reconcile.Operation{Environments: envs, Apply: applier, Runner: e.runner, Confirm: confirm, Report: e.report}
-	reader := &status.Reader{Reader: &inspect.Reader{Describer: describer, Reviews: e.changes.Reviews}, Apply: applier, Promote: promoter, Root: e.root}
+	reader := &status.Reader{Reader: &inspect.Reader{Describer: describer, Reviews: e.changes.Reviews}, Apply: applier, Promote: promoter,
+		Root: root}
 
 	e.repair = &driftrepair.Operation{Environments: envs, Converge: converger, Reconcile: reconciler}
 	e.deletions = &deletion.Operation{Environments: envs, Apply: applier, Runner: e.runner, Analyzer: e.analyzer, Confirm: confirm, Report: e.report}
 	e.holding = &hold.Operation{Environments: envs, Apply: applier, Runner: e.runner, Status: reader, Report: e.report}
 	e.recoveries = &unblock.Operation{Environments: envs, Runner: e.runner, Reconcile: reconciler, Status: reader, Report: e.report}
-	e.Services = &ServiceSelector{environments: envs, apply: applier.Trial(), promote: promoter, forecast: forecaster, withReview: e.withReview}
+	e.Services = &ServiceSelector{environments: envs, apply: applier.Trial(), promote: promoter, forecast: forecaster, runner: e.runner}
 	e.Inspect, e.Stages = reader, stages
 	e.apply, e.promote, e.converge = applier, promoter, converger
 	e.gate, e.candidates = gatekeeper, gatekeeper
@@ -160,7 +161,7 @@ func (e *Engine) fetchMergeTarget(ctx context.Context, branch string) bool {
 	if err != nil {
 		warning = warning.Quoting(err.Error())
 	}
-	e.emit(warning.Advising("update the branch of the merge request").Note("BEHIND").AsWarning())
+	e.log.emit(warning.Advising("update the branch of the merge request").Note("BEHIND").AsWarning())
 	return false
 }
 

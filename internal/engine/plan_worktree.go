@@ -15,6 +15,6 @@ func (e *Engine) PlanWorktree(ctx context.Context, r plan.Request) (operation.Ou
 		return operation.Outcome{}, err
 	}
 	r.SourceRevision, r.Worktree = commit.Revision(), true
-	e.emit(report.Notef("LOCAL", "planning the working tree, shown as revision %s", report.Abbreviate(r.SourceRevision)))
+	e.log.emit(report.Notef("LOCAL", "planning the working tree, shown as revision %s", report.Abbreviate(r.SourceRevision)))
 	return e.Plan(ctx, r)
 }

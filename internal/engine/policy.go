@@ -19,8 +19,8 @@ import (
 // options or the policy ask for approvals, or if a code names a Unit that adopts existing resources or whose promotion was blocked.
 func (e *Engine) Enforce(ctx context.Context, name string, options planreview.Policy) error {
 	if options.PullRequests == nil {
-		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: name, Directory: e.work.Home(), Pause: pause.For,
-			Log: func(text string) { e.emit(report.Problem{Severity: report.Notice, Message: text}) }}.ReviewedPlans("")
+		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: name, Directory: e.worktree.tree.Home(), Pause: pause.For,
+			Log: func(text string) { e.log.emit(report.Problem{Severity: report.Notice, Message: text}) }}.ReviewedPlans("")
 	}
 	// Without that workflow, a job of the team's own may deploy the merge of a plan that looks like a trial.
 	if notify.HasGeneratedWorkflow(e.Checkout.Root()) {

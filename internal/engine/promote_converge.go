@@ -23,7 +23,7 @@ import (
 // nothing if the plan needs an approval code that the run lacks.
 func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, confirm func(context.Context) error) (operation.Outcome, error) {
 	e.runner.Review.Mode = planreview.Require
-	r = e.withReview(r)
+	r = withReview(r, e.runner.Review)
 	if len(r.Reviewed) > 0 {
 		if err := confirm(ctx); err != nil {
 			return operation.Outcome{}, e.refusePromotion(ctx, r, slices.Sorted(maps.Keys(r.Reviewed[0].Units)), err)
@@ -48,7 +48,7 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 		}
 		if err := confirm(ctx); err != nil {
 			if unapproved != nil {
-				e.emit(operation.NextNote(*planned.Run.Next))
+				e.log.emit(operation.NextNote(*planned.Run.Next))
 			}
 			return operation.Outcome{}, e.refusePromotion(ctx, r, report.UnitNames(planned.Run.Units), err)
 		}
@@ -61,16 +61,16 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 			r.LeftOut = planned.LeftOut
 			return e.promoteReviewed(ctx, r, plan.Shown)
 		}
-		e.emit(operation.OvertakenNote(overtaken))
+		e.log.emit(operation.OvertakenNote(overtaken))
 	}
 }
 
 // withReview returns a request with the approval codes that Enforce has set, and with its reviewed plans unless the request has one.
-func (e *Engine) withReview(r promote.Request) promote.Request {
+func withReview(r promote.Request, review planreview.Policy) promote.Request {
 	if len(r.Reviewed) == 0 {
-		r.Reviewed = e.runner.Review.Files
+		r.Reviewed = review.Files
 	}
-	r.Approvals = e.runner.Review.Approvals
+	r.Approvals = review.Approvals
 	return r
 }
 
@@ -124,7 +124,7 @@ func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (o
 func (e *Engine) deploy(ctx context.Context, published operation.Outcome) (operation.Outcome, error) {
 	r := converge.Request{ApplyRequest: published.Deployment.Request, WithoutDependencies: true, FollowsPublication: true}.Deploying(published, nil)
 	if published.Publication.CandidateRef != "" {
-		e.emit(report.Notef("NOTE", "nothing is deployed before the merge; then run %s",
+		e.log.emit(report.Notef("NOTE", "nothing is deployed before the merge; then run %s",
 			remedy.Resuming(r.Environment).Short()))
 		return published, nil
 	}

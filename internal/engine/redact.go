@@ -8,11 +8,11 @@ import (
 )
 
 // Redact removes secrets from the outcome of an operation and from its error. It also adds the logged warnings to the outcome's run.
-// Results leave the engine through Redact, and events through emit.
+// Results leave the engine through Redact, and events through eventLog.emit.
 func (e *Engine) Redact(o operation.Outcome, err error) (operation.Outcome, error) {
 	hide := e.Masker.String
 	o.Run = report.MaskedRun(o.Run, hide)
-	o.Run.Problems = append(o.Run.Problems, e.warned.besides(o.Run.Problems, e.redactError(err))...)
+	o.Run.Problems = append(o.Run.Problems, e.log.warningsBesides(o.Run.Problems, e.redactError(err))...)
 	if o.Drift != nil {
 		o.Drift = new(report.MaskedRun(*o.Drift, hide))
 	}
@@ -35,13 +35,4 @@ func (e *Engine) redactError(err error) error {
 		return errors.New(text)
 	}
 	return err
-}
-
-// emit redacts an event, records it if it is a warning, and sends it to the Sink.
-func (e *Engine) emit(event report.Event) {
-	event = report.Masked(event, e.Masker.String)
-	e.warned.note(event)
-	if e.Sink != nil {
-		e.Sink.Event(event)
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/forecast"
@@ -27,7 +28,7 @@ type ServiceSelector struct {
 	environments *environment.Repository
 	apply        *apply.Operation // logs nothing, because the operation reads the documents again
 	promote      *promote.Operation
-	withReview   func(promote.Request) promote.Request
+	runner       *runner.Executor // has the review options that Engine.Enforce sets
 	forecast     *forecast.Operation
 }
 
@@ -68,12 +69,12 @@ func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, 
 		if err != nil {
 			return selected, s.explainUnpromotable(ctx, c.Scope(), r.From, err)
 		}
-		fixed, err := s.promote.FixedProducers(ctx, s.withReview(*r), c.HotfixProducers(names))
+		fixed, err := s.promote.FixedProducers(ctx, withReview(*r, s.runner.Review), c.HotfixProducers(names))
 		selected.Units = append(selected.Units, fixed...)
 		return selected, err
 	}
 	return s.expandWith(ctx, rule, names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
-		view, request, err := s.promote.Specification(ctx, s.withReview(*r))
+		view, request, err := s.promote.Specification(ctx, withReview(*r, s.runner.Review))
 		if err != nil {
 			return nil, err
 		}

@@ -42,7 +42,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	e.emit(report.RunStarted{Operation: report.OpStatus, Environment: r.Environment, Unit: strings.Join(slices.Concat(r.Units, r.Stacks), ", ")})
+	e.log.emit(report.RunStarted{Operation: report.OpStatus, Environment: r.Environment, Unit: strings.Join(slices.Concat(r.Units, r.Stacks), ", ")})
 	if r.Strict {
 		if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
 			return operation.Outcome{}, err
@@ -56,12 +56,12 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	}
 	run.Units = found.Results
 	run.Status = &found.Table
-	e.emit(report.StatusTable{EnvironmentStatus: found.Table})
+	e.log.emit(report.StatusTable{EnvironmentStatus: found.Table})
 	if notFetched := e.Offline && view.Observed.Revision() == ""; r.Verbose || notFetched {
 		e.report.Refs(view.WithHolds(nil)) // the table has shown the holds already
 	}
 	for _, note := range found.Notes {
-		e.emit(note)
+		e.log.emit(note)
 	}
 	e.adviseSettings(ctx, view, &run)
 	run.Result = report.ResultOf(report.OpStatus, run.Units)

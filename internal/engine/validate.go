@@ -17,7 +17,7 @@ type InvalidError struct{ Count int }
 func (e *InvalidError) Error() string { return wording.Count(e.Count, "error") }
 
 func (e *Engine) validator() validation.Validator {
-	return validation.Validator{Repository: e.environments, Root: e.root, Drivers: e.Drivers, Sources: e.sources, Scaffolding: setup.Checks()}
+	return validation.Validator{Repository: e.environments, Root: e.worktree.root, Drivers: e.Drivers, Sources: e.worktree.sources, Scaffolding: setup.Checks()}
 }
 
 // Validate checks the documents in the worktree. It reads branches from the clone and never contacts the remote.
@@ -30,15 +30,15 @@ func (e *Engine) Validate(ctx context.Context, r validation.Request) (operation.
 	run := report.Run{Operation: report.OpValidate, Problems: found.Problems, Result: report.RunClean}
 	for _, group := range report.GroupProblems(slices.Concat(found.Problems, found.Advice)) {
 		if group.First.Severity != report.Error {
-			e.emit(group.Note())
+			e.log.emit(group.Note())
 			continue
 		}
-		e.emit(report.Notef("INVALID", "%s", group))
+		e.log.emit(report.Notef("INVALID", "%s", group))
 		run.Result = report.RunFailed
 	}
 	if run.Result == report.RunFailed {
 		return operation.Outcome{Run: run}, &InvalidError{Count: found.Errors}
 	}
-	e.emit(report.Notef("VALID", "%s across %s", wording.Count(found.Documents, "document"), wording.Count(found.Environments, "environment")))
+	e.log.emit(report.Notef("VALID", "%s across %s", wording.Count(found.Documents, "document"), wording.Count(found.Environments, "environment")))
 	return operation.Outcome{Run: run}, nil
 }

@@ -106,7 +106,7 @@ type Reader struct {
 	Analyzer     *ownership.Analyzer
 	Drivers      driver.Registry
 	Scaffolding  validation.Scaffolding
-	// Runner renders payloads.
+	// Runner renders payloads. It may be nil if the documents are only read and their Stacks expanded.
 	Runner *runner.Executor
 	Masker *driver.Masker
 	Log    *Log
@@ -122,6 +122,13 @@ type Reader struct {
 	// Inspecting is set if the candidates are only compared with the desired state, and never published. Builds then render no payloads,
 	// so they start no tool. They also skip the checks that cannot change the candidate.
 	Inspecting bool
+}
+
+// WithRunner returns a Reader that can build candidates.
+func (r *Reader) WithRunner(executor *runner.Executor) *Reader {
+	with := *r
+	with.Runner = executor
+	return &with
 }
 
 // Quiet returns a Reader that builds the same candidates and logs nothing.

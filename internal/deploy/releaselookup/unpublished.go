@@ -14,9 +14,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
+// A DocumentFinder finds the documents that the desired branch lacks. Its Reader must log nothing, and needs no Runner.
+type DocumentFinder struct{ Reader *builder.Reader }
+
 // Unpublished compares an environment's documents at a source commit with the desired state of a view, whatever holds and selections
-// leave out. It implements runner.Config.Unpublished. The reader must log nothing.
-func Unpublished(ctx context.Context, reader *builder.Reader, view *environment.View, commit string) runner.UnpublishedDocuments {
+// leave out. It implements runner.Config.Unpublished.
+func (f DocumentFinder) Unpublished(ctx context.Context, view *environment.View, commit string) runner.UnpublishedDocuments {
+	reader := f.Reader
 	result := runner.UnpublishedDocuments{Commit: commit, Unreadable: map[string]error{}, Defines: builder.NoDocuments().Defines}
 	// As after a promotion, a template that only a promotion can bring has its stored text.
 	request := builder.Request{Target: view.Target, Authored: true, SourceRevision: commit, AfterPromotion: true}

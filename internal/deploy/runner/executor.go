@@ -109,13 +109,12 @@ type Executor struct {
 }
 
 // New returns the Executor of a run.
-func New(c Config) *Executor {
-	e := &Executor{Config: c, store: c.Environments.Store, checkouts: checkout.NewPool(c.Temp, c.Environments.Store, c.Repository, c.Emit)}
+func New(c Config, guard *secrets.Guard) *Executor {
+	e := &Executor{Config: c, Secrets: guard, store: c.Environments.Store,
+		checkouts: checkout.NewPool(c.Temp, c.Environments.Store, c.Repository, c.Emit)}
 	e.Leases = &leases.Inspector{Store: e.store, Owner: c.LeaseOwner, RunURL: c.Controller.WorkflowURL, WorkflowRun: c.WorkflowRun,
 		Emit: c.Emit, Now: c.Now}
 	e.Unsaved = &unsavedstate.Blocks{StateDir: c.StateDir, Artifacts: c.Artifacts, Leases: e.Leases, Masker: c.Masker, Emit: c.Emit, Now: c.Now}
-	e.Secrets = secrets.NewGuard(c.Env, c.Masker, c.Drivers, e.store)
-	e.Secrets.WorkflowSecrets = c.WorkflowSecrets
 	return e
 }
 

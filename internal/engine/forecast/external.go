@@ -191,7 +191,7 @@ func (op *Operation) nested(prefix string) *Operation {
 	config := op.Runner.Config
 	config.Emit = withExternalNames(prefix, config.Emit)
 	config.Review = planreview.Policy{Mode: planreview.Warn} // records the plan after a lift, and applies no rule of the outer plan
-	nested.Runner = runner.New(config)
+	nested.Runner = runner.New(config, op.Runner.Secrets.Nested())
 	nested.Report.Emit = withExternalNames(prefix, op.Report.Emit)
 	return &nested
 }

@@ -76,10 +76,10 @@ func TestHiddenValuesInOutputs(t *testing.T) {
 		{dotenv: "HOST=" + key + "\nDB_PASSWORD=another-key", want: warned},
 	} {
 		job := []string{r.secret, r.variable}
-		g := NewGuard(job, driver.NewMasker(driver.SecretsFromEnv(job)...), nil, nil)
+		g := NewGuard(Config{Job: job, Mask: driver.NewMasker(driver.SecretsFromEnv(job)...)})
 		name, _, _ := strings.Cut(r.secret, "=")
 		g.WorkflowSecrets = strings.Fields(name)
-		_, _ = io.WriteString(driver.NewLines(io.Discard, g.mask), "::add-mask::"+r.masked+"\n") // it never fails
+		_, _ = io.WriteString(driver.NewLines(io.Discard, g.Mask), "::add-mask::"+r.masked+"\n") // it never fails
 
 		outputs := func(text string) *document.Node { return document.NewMap().With("x", document.NewString(text)) }
 		u := driver.Unit{Kind: "Command", Spec: decode(t, "observeOutputs: [x]"),
@@ -118,7 +118,7 @@ func (allowsAll) Secrets(_ fs.FS, _, recorded *document.Node) ([]string, error) 
 
 func TestOnlyUnintendedRecordsAreWarnedOf(t *testing.T) {
 	t.Parallel()
-	g := NewGuard(nil, driver.NewMasker("made-up-4711"), nil, nil)
+	g := NewGuard(Config{Mask: driver.NewMasker("made-up-4711")})
 	u := driver.Unit{Kind: "Command", Spec: decode(t, "observeOutputs: [x]")}
 	if got := g.OutputWarnings(allowsAll{}, u, decode(t, "x: made-up-4711")); got != nil {
 		t.Errorf("an allowed output: got %v", got)

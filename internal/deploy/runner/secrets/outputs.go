@@ -49,7 +49,7 @@ func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.N
 // OutputWarnings returns a warning for each output that CheckOutputs has accepted although it contains a redacted value, unless the source
 // allows recording it. Often only the name of a variable suggests that secret, as with TF_VAR_kms_key.
 func (g *Guard) OutputWarnings(d driver.Driver, u driver.Unit, outputs *document.Node) (warnings []*report.Explanation) {
-	isRedacted := func(text string) bool { return g.mask.String(text) != text }
+	isRedacted := func(text string) bool { return g.Mask.String(text) != text }
 	for _, output := range recordedOutputs(u, outputs) {
 		if !slices.ContainsFunc(output.Value.Texts(), isRedacted) {
 			continue
@@ -95,8 +95,8 @@ func (g *Guard) secretsOf(u driver.Unit) (all []secret) {
 		own := slices.ContainsFunc(uses, func(use resource.SecretUse) bool { return use.Variable == name })
 		all = append(all, secret{source: "the value of " + name, value: g.values[name], whole: own})
 	}
-	return slices.Concat(all, g.read[ownerOf(u)], g.passwords, workflowSecrets(g.job, g.WorkflowSecrets),
-		hidden("the value of an ::add-mask:: line", g.mask.Requested()...))
+	return slices.Concat(all, g.read[ownerOf(u)], g.passwords, workflowSecrets(g.Job, g.WorkflowSecrets),
+		hidden("the value of an ::add-mask:: line", g.Mask.Requested()...))
 }
 
 // matcher returns the test for text that reveals a secret. A short value occurs in other text by chance, so it counts only as a

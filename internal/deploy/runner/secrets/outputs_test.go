@@ -43,7 +43,7 @@ func TestCheckOutputs(t *testing.T) {
 		{name: "already recorded", own: "hunter2", outputs: `x: hunter2@new`, previous: `outputs: {x: hunter2@old}`},
 		{name: "rotated", own: "hunter3", outputs: `x: hunter3`, previous: `outputs: {x: hunter2}`, refused: true},
 	} {
-		g := NewGuard([]string{"OWN=" + tc.own, "OTHER=" + tc.other}, nil, nil, nil)
+		g := NewGuard(Config{Job: []string{"OWN=" + tc.own, "OTHER=" + tc.other}})
 		g.Declare("Terraform", node(`secretEnv: {A: OTHER}`))
 		u := driver.Unit{Kind: "Terraform", Previous: driver.Previous{Result: node(tc.previous)},
 			Spec: node(`secretEnv: {A: OWN}, terraform: {observeOutputs: [x], variables: {` + tc.variables + `}}`)}
@@ -88,7 +88,7 @@ func TestCheckOutputsKnowsTheJobsPasswords(t *testing.T) {
 			Spec: document.NewMap().With("env", mapping("A", r.spec)).With("secretEnv", mapping("B", "DECLARED_PASS")).
 				With("observeOutputs", document.NewStrings([]string{"x"})),
 			Commit: func() (fs.FS, error) { return fstest.MapFS{"a/b": {Data: []byte(r.file)}, "c": {}}, nil }}
-		err := NewGuard([]string{r.variable}, nil, nil, nil).CheckOutputs(drivertest.Stub{}, u, mapping("x", r.output))
+		err := NewGuard(Config{Job: []string{r.variable}}).CheckOutputs(drivertest.Stub{}, u, mapping("x", r.output))
 		if (err != nil) != r.refused {
 			t.Errorf("%s: want refused %t, got %v", r.name, r.refused, err)
 		}

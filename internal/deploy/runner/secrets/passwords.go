@@ -28,13 +28,13 @@ func passwordsIn(job []string) (found []secret) {
 // commit implements driver.Unit.Commit.
 func (g *Guard) commit(ctx context.Context, spec *document.Node) (fs.FS, error) {
 	if revision := spec.Path("source", "revision").Str(); revision != "" {
-		return g.store.SourceSnapshot(ctx, revision)
+		return g.Store.SourceSnapshot(ctx, revision)
 	}
-	head, err := g.store.Resolve(ctx, "HEAD")
+	head, err := g.Store.Resolve(ctx, "HEAD")
 	if err != nil {
 		return nil, err
 	}
-	return g.store.SourceSnapshot(ctx, head)
+	return g.Store.SourceSnapshot(ctx, head)
 }
 
 // inCommit reports whether a file of a Unit's commit matches. It does not search the checkout, to which tools write their secrets. A commit

@@ -45,13 +45,13 @@ func (g *Guard) RedactRecorded(ctx context.Context, state *observed.State, names
 		if owner == state {
 			names = append(names, u.Producers()...)
 		}
-		g.mask.Add(g.recordedSecrets(ctx, u.Unit, receipt.Result)...)
+		g.Mask.Add(g.recordedSecrets(ctx, u.Unit, receipt.Result)...)
 	}
 }
 
 // recordedSecrets returns the secrets in a result. If the source cannot be read, all outputs count as secret.
 func (g *Guard) recordedSecrets(ctx context.Context, u *resource.Unit, result *document.Node) []string {
-	d, ok := g.drivers[u.Kind].(driver.SecretLister)
+	d, ok := g.Drivers[u.Kind].(driver.SecretLister)
 	src := u.Source()
 	if !ok || src == nil || len(result.Get("outputs").Texts()) == 0 {
 		return nil
@@ -68,7 +68,7 @@ func (g *Guard) recordedSecrets(ctx context.Context, u *resource.Unit, result *d
 
 // listSecrets asks a driver for the secrets in a result, given the Unit's source revision.
 func (g *Guard) listSecrets(ctx context.Context, d driver.SecretLister, u *resource.Unit, result *document.Node) ([]string, error) {
-	snapshot, err := g.store.SourceSnapshot(ctx, u.Source().Revision)
+	snapshot, err := g.Store.SourceSnapshot(ctx, u.Source().Revision)
 	if err != nil {
 		return nil, err
 	}

@@ -36,7 +36,7 @@ type OutputFunc func(context.Context, resource.OutputSource) (Output, error)
 func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc, need func(pointer string) driver.SecretNeed) (optional, required error) {
 	u.WorkflowSecrets = g.WorkflowSecrets
 	u.Commit = func() (fs.FS, error) { return g.commit(ctx, u.Spec) }
-	u.CheckOutputs = func(outputs *document.Node) error { return g.CheckOutputs(g.drivers[u.Kind], *u, outputs) }
+	u.CheckOutputs = func(outputs *document.Node) error { return g.CheckOutputs(g.Drivers[u.Kind], *u, outputs) }
 	settings := resource.SettingsOf(u.Spec)
 	uses := resource.SecretsOf(u.Kind, u.Spec)
 	if err := driver.CheckOverrides(settings); err != nil {
@@ -74,13 +74,13 @@ func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc,
 	// First the job's variables and the outputs of other Units.
 	resolve(isPlain, func(source resource.SecretSource) (driver.Secret, error) {
 		if source.Variable != "" {
-			return driver.JobSecret(g.job, source.Variable, g.mask)
+			return driver.JobSecret(g.Job, source.Variable, g.Mask)
 		}
 		return g.readOutput(ctx, ownerOf(*u), source, outputs)
 	})
 
 	// Then the encrypted files, for which sops gets the variables that are resolved so far.
-	tool := sops{guard: g, owner: ownerOf(*u), env: u.Env.Apply(g.job), tempDir: u.TempDir}
+	tool := sops{guard: g, owner: ownerOf(*u), env: u.Env.Apply(g.Job), tempDir: u.TempDir}
 	documents := map[string]*document.Node{}
 	resolve(isEncrypted, func(source resource.SecretSource) (driver.Secret, error) {
 		if u.Checkout.Dir == "" {
@@ -95,7 +95,7 @@ func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc,
 	})
 
 	// The driver may decrypt further files, with all variables.
-	tool.env = u.Env.Apply(g.job)
+	tool.env = u.Env.Apply(g.Job)
 	u.Sops = tool
 	return errors.Join(errs[driver.SecretOptional]...), errors.Join(errs[driver.SecretRequired]...)
 }

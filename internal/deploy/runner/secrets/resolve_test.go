@@ -47,8 +47,8 @@ func encrypted(t *testing.T, files map[string]string) (string, *Guard) {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
-	g := NewGuard([]string{"SOPS_AGE_KEY=" + identity, "HOME=" + dir, "SEALED=ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]"},
-		driver.NewMasker(), nil, nil)
+	g := NewGuard(Config{Job: []string{"SOPS_AGE_KEY=" + identity, "HOME=" + dir, "SEALED=ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]"},
+		Mask: driver.NewMasker()})
 	g.InstallSops = func(context.Context) (string, error) { return program, nil }
 	return dir, g
 }
@@ -88,7 +88,7 @@ func TestResolve(t *testing.T) {
 			t.Errorf("%s: want the error %q, got %v", tt.source, tt.err, err)
 		}
 		got, _ := driver.Lookup(u.Env, "A")
-		if shown := g.mask.String(got) == got; got != tt.want || err == nil && shown != tt.public {
+		if shown := g.Mask.String(got) == got; got != tt.want || err == nil && shown != tt.public {
 			t.Errorf("%s: want %q and shown %t, got %q and %t", tt.source, tt.want, tt.public, got, shown)
 		}
 	}
@@ -111,12 +111,12 @@ func TestDecryptRedactsOnlyEncryptedValues(t *testing.T) {
 			t.Fatal(err)
 		}
 		plain, err := u.Decrypt(t.Context(), name, data)
-		if shown := g.mask.String(string(plain)); err != nil || !strings.Contains(string(plain), "hidden") || strings.Contains(shown, "hidden") {
+		if shown := g.Mask.String(string(plain)); err != nil || !strings.Contains(string(plain), "hidden") || strings.Contains(shown, "hidden") {
 			t.Errorf("%s is shown as %q, with the error %v", name, shown, err)
 		}
 	}
 	const want = "visible-region visible_name # visible comment VISIBLE ***"
-	if got := g.mask.String(strings.Replace(want, "***", `hidden"three`, 1)); got != want {
+	if got := g.Mask.String(strings.Replace(want, "***", `hidden"three`, 1)); got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}
 }
@@ -143,7 +143,7 @@ secretEnv:
 		return Output{}, nil
 	}
 	u := driver.Unit{Kind: "Command", Spec: spec}
-	optional, needed := NewGuard([]string{"GITHUB_ACTIONS=true"}, driver.NewMasker(), nil, nil).
+	optional, needed := NewGuard(Config{Job: []string{"GITHUB_ACTIONS=true"}, Mask: driver.NewMasker()}).
 		Resolve(t.Context(), &u, outputs, func(at string) driver.SecretNeed { return needs[at] })
 	if optional == nil || optional.Error() != "spec.secretEnv.MAYBE: the variable ABSENT is unset or empty; set it in the job; if the generated workflow lacks it, run gitopsctr create workflow --force" {
 		t.Errorf("optional: want only ABSENT, got %v", optional)

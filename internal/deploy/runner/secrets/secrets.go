@@ -14,19 +14,24 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Guard knows the secrets of one run. It is safe for concurrent use.
-type Guard struct {
+// Config holds the dependencies of a Guard.
+type Config struct {
+	// Job is the job's environment, from which secrets are read. They are added to Mask.
+	Job  []string
+	Mask *driver.Masker
+	// WorkflowSecrets names the job's variables that its workflow sets from the forge's secrets.
+	WorkflowSecrets []string
+	Drivers         driver.Registry
+	Store           *gitstate.Store
 	// InstallSops provides sops for a job that has none in PATH. It may be nil.
 	InstallSops Installer
 	// Directory is the job's working directory, from which the relative path of a key file is resolved.
 	Directory string
-	// WorkflowSecrets names the job's variables that its workflow sets from the forge's secrets.
-	WorkflowSecrets []string
+}
 
-	job     []string
-	mask    *driver.Masker
-	drivers driver.Registry
-	store   *gitstate.Store
+// A Guard knows the secrets of one run. It is safe for concurrent use.
+type Guard struct {
+	Config
 	// passwords are the secrets among the job's variables that need no declaration.
 	passwords []secret
 
@@ -41,10 +46,17 @@ type Guard struct {
 	branches sync.Map
 }
 
-// NewGuard returns a Guard that reads secrets from the job's environment and adds them to mask.
-func NewGuard(job []string, mask *driver.Masker, drivers driver.Registry, store *gitstate.Store) *Guard {
-	return &Guard{job: job, mask: mask, drivers: drivers, store: store, receipts: map[string]bool{}, values: map[string]string{},
-		read: map[string][]secret{}, passwords: passwordsIn(job)}
+// NewGuard returns a Guard for which no Unit has declared a secret yet.
+func NewGuard(c Config) *Guard {
+	return &Guard{Config: c, receipts: map[string]bool{}, values: map[string]string{}, read: map[string][]secret{},
+		passwords: passwordsIn(c.Job)}
+}
+
+// Nested returns a new Guard for a plan inside another plan. It shares the Mask, but has neither InstallSops nor Directory.
+func (g *Guard) Nested() *Guard {
+	c := g.Config
+	c.InstallSops, c.Directory = nil, ""
+	return NewGuard(c)
 }
 
 // A secret is one value that must not be recorded.
@@ -62,9 +74,9 @@ func (g *Guard) Declare(kind string, spec *document.Node) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, use := range resource.SecretsOf(kind, spec) {
-		if value, _ := driver.Lookup(g.job, use.Variable); use.Variable != "" && value != g.values[use.Variable] {
+		if value, _ := driver.Lookup(g.Job, use.Variable); use.Variable != "" && value != g.values[use.Variable] {
 			g.values[use.Variable] = value
-			g.mask.Add(value)
+			g.Mask.Add(value)
 		}
 	}
 }
@@ -78,7 +90,7 @@ func (g *Guard) protect(owner, source string, value *document.Node, parts []stri
 	if len(value.Fields())+len(value.Items()) > 0 {
 		parts = append(parts, driver.Secret{Value: value}.Text())
 	}
-	g.mask.Add(parts...)
+	g.Mask.Add(parts...)
 	for _, part := range parts {
 		whole := part != "" && value != nil && part == value.Text
 		g.read[owner] = append(g.read[owner], secret{source: "the value of " + source, value: part, whole: whole})

@@ -45,7 +45,7 @@ func (s sops) Redact(ctx context.Context, name string, format driver.SopsFormat,
 	if err != nil {
 		return err
 	}
-	s.guard.mask.Add(encryptedValues(name, format, data, plain)...)
+	s.guard.Mask.Add(encryptedValues(name, format, data, plain)...)
 	s.guard.mu.Lock()
 	defer s.guard.mu.Unlock()
 	s.guard.read[s.owner] = append(s.guard.read[s.owner], fileSecrets(name, format, plain)...)
@@ -113,7 +113,7 @@ func (s sops) run(ctx context.Context, name string, from, to driver.SopsFormat, 
 	var plain, log bytes.Buffer
 	err = driver.Command{Name: "decrypt " + name + " with SOPS", Path: program, Dir: s.tempDir, Env: s.withAbsoluteKeyFiles(), ReadOnly: true,
 		Args:   []string{"--decrypt", "--input-type", string(from), "--output-type", string(to), file.Name()},
-		Stdout: &plain, Log: &log, Mask: s.guard.mask}.Run(ctx)
+		Stdout: &plain, Log: &log, Mask: s.guard.Mask}.Run(ctx)
 	const noKey = 128 // CouldNotRetrieveKey
 	if code, exited := driver.ExitCode(err); exited && code == noKey {
 		return nil, &driver.Error{Op: "decrypt " + name + " with SOPS", Err: err, Detail: "the job has no key for it:\n" + keyErrors(log.String()),

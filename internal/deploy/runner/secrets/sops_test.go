@@ -47,7 +47,8 @@ func TestFromSopsNeedsAFileThatTheJobCanDecrypt(t *testing.T) {
 			program := filepath.Join(dir, "sops")
 			gittest.Program(t, program, "#!"+shell+"\n"+tt.sops+"\n")
 			gittest.Write(t, filepath.Join(dir, "secret"), tt.file)
-			g := NewGuard([]string{"PATH=" + dir, "SOPS_AGE_KEY_FILE=key.txt", "SOPS_AGE_SSH_PRIVATE_KEY_FILE=/keys/ssh"}, driver.NewMasker(), nil, nil)
+			g := NewGuard(Config{Job: []string{"PATH=" + dir, "SOPS_AGE_KEY_FILE=key.txt", "SOPS_AGE_SSH_PRIVATE_KEY_FILE=/keys/ssh"},
+				Mask: driver.NewMasker()})
 			g.Directory = "/job"
 			g.InstallSops = func(context.Context) (string, error) { return program, nil }
 
