@@ -31,21 +31,22 @@ func (b *Builder) changedExternalInputs(view *environment.View) func(context.Con
 
 // comparerIn returns the Comparer for a Unit in a build on a view. state has the records of its environment.
 func (b *Builder) comparerIn(ctx context.Context, view *environment.View, state *observed.State, unit string) (*inputs.Comparer, error) {
-	files, err := b.Promoting.Comparer(b.files.WithReadsOf(b.Scope.Environment, state))
+	upstream, err := b.Promoting.Upstream()
+	files := b.files.WithReads(inputs.Side{Environment: b.Scope.Environment, State: state}, upstream)
 	if err != nil || replaysNewFiles(view, unit) {
 		return files, err
 	}
 	source, err := b.testingSource(ctx, view)
-	return files.WithoutUntestedReads(state, source), err
+	return files.WithoutUntestedReads(source), err
 }
 
-// Comparer returns files with the reads of the promotion's source. A nil Promoting adds none.
-func (p *Promoting) Comparer(files *inputs.Comparer) (*inputs.Comparer, error) {
+// Upstream returns the promotion's source for inputs.Comparer.WithReads. A nil Promoting has none.
+func (p *Promoting) Upstream() (inputs.Side, error) {
 	if p == nil {
-		return files, nil
+		return inputs.Side{}, nil
 	}
 	source, err := p.From.State()
-	return files.PromotingFrom(p.From.Environment, source), err
+	return inputs.Side{Environment: p.From.Environment, State: source}, err
 }
 
 // replaysNewFiles reports whether a change gate verifies a candidate that gives a Unit another commit. The candidate may be a hotfix,

@@ -81,11 +81,11 @@ type Comparer struct {
 	named func() namedSettings
 	// checkout is the tree that named reads, unless the caller has chosen others.
 	checkout *authored.Tree
-	// stateOf returns the state that has the reads of an environment's Units, or nil. upstream is that of a promotion's source, or nil.
-	stateOf  func(environment string) *observed.State
-	upstream *observed.State
-	// readsTest is set by WithoutUntestedReads.
-	readsTest readsTest
+	// own and upstream are set by WithReads. environments has the states of all other environments.
+	own, upstream Side
+	environments  *environment.Repository
+	// testedBy is set by WithoutUntestedReads.
+	testedBy *observed.State
 	// home is the directory of the Project document.
 	home          string
 	namedByCommit map[string]namedSettings
@@ -101,7 +101,7 @@ type comparison struct {
 
 // NewComparer returns a Comparer for a repository. Its checkout says which files are documents and foreign settings.
 func NewComparer(r *environment.Repository, analyzer *ownership.Analyzer, drivers driver.Registry) *Comparer {
-	c := &Comparer{store: r.Store, analyzer: analyzer, drivers: drivers, home: r.Work.Home(), stateOf: r.Current,
+	c := &Comparer{store: r.Store, analyzer: analyzer, drivers: drivers, home: r.Work.Home(), environments: r,
 		namedByCommit: map[string]namedSettings{}, searched: map[string]bool{}}
 	c = c.WithSettingsOf(r.Work)
 	c.checkout = r.Work

@@ -16,24 +16,34 @@ import (
 // The files that a Unit's runs have read are inputs too, although no document lists them. Its deployment record has them. A Comparer takes
 // that record from the state that the run has last read for the Unit's environment, unless the caller gives it another.
 
-// WithReadsOf returns a Comparer that takes the reads of an environment's Units from a state. It is for a result that must depend only
-// on its view, such as a candidate that a change gate replays.
-func (c *Comparer) WithReadsOf(environment string, state *observed.State) *Comparer {
+// A Side is an environment, and the state that has the recorded reads of its Units. The zero value stands for no environment.
+type Side struct {
+	Environment string
+	State       *observed.State
+}
+
+// is reports whether the Side is that of an environment.
+func (s Side) is(environment string) bool { return s.Environment != "" && s.Environment == environment }
+
+// WithReads returns a Comparer that takes the reads of two environments from their Sides. It is for a result that must depend only on its
+// view, such as a candidate that a change gate replays.
+//
+// upstream is the source of a promotion, and zero outside of one. A Unit without recorded reads gets those of its counterpart there.
+func (c *Comparer) WithReads(own, upstream Side) *Comparer {
 	with := *c
-	with.stateOf = func(name string) *observed.State {
-		if name == environment {
-			return state
-		}
-		return c.stateOf(name)
-	}
+	with.own, with.upstream = own, upstream
 	return &with
 }
 
-// PromotingFrom is WithReadsOf for the source of a promotion. In addition, a Unit without recorded reads gets those of its counterpart there.
-func (c *Comparer) PromotingFrom(environment string, state *observed.State) *Comparer {
-	with := c.WithReadsOf(environment, state)
-	with.upstream = state
-	return with
+// stateOf returns the state that has the reads of an environment's Units, or nil.
+func (c *Comparer) stateOf(environment string) *observed.State {
+	switch {
+	case c.upstream.is(environment):
+		return c.upstream.State
+	case c.own.is(environment):
+		return c.own.State
+	}
+	return c.environments.Current(environment)
 }
 
 // readsOf returns the recorded reads of a Unit. A spec that names no single Unit, such as that of a template, gets the reads of all Units
@@ -42,18 +52,18 @@ func (c *Comparer) readsOf(u Unit) records.Reads {
 	if u.Source.SelectsNoFiles() {
 		return nil
 	}
-	state := c.stateOf(u.Environment)
+	state, upstream := c.stateOf(u.Environment), c.upstream.State
 	if state == nil || !u.describes(state.Unit(u.Name)) {
-		return c.similarReads(u, state, c.upstream)
+		return c.similarReads(u, state, upstream)
 	}
-	if reads := c.readsTest.countedReads(state, u.Name); reads != nil || c.upstream == nil {
+	if reads := c.countedReads(state, u.Name); reads != nil || upstream == nil {
 		return reads
 	}
-	counterpart := observed.CounterpartFinder{}.Counterpart(c.upstream, observed.CounterpartKeyOf(u.Name, u.Kind, u.Spec))
+	counterpart := observed.CounterpartFinder{}.Counterpart(upstream, observed.CounterpartKeyOf(u.Name, u.Kind, u.Spec))
 	if counterpart == nil {
 		return nil
 	}
-	return recordedReads(c.upstream, counterpart.Name)
+	return recordedReads(upstream, counterpart.Name)
 }
 
 // similarReads joins the reads of the Units that have the kind and directory of u, and its local name if it has one. A state may be nil.
@@ -67,7 +77,7 @@ func (c *Comparer) similarReads(u Unit, states ...*observed.State) records.Reads
 			if u.Name != "" && path.Base(name) != path.Base(u.Name) {
 				continue
 			}
-			if reads := c.readsTest.countedReads(state, name); len(reads) > 0 && u.describes(state.Unit(name)) {
+			if reads := c.countedReads(state, name); len(reads) > 0 && u.describes(state.Unit(name)) {
 				maps.Copy(all, reads)
 			}
 		}

@@ -8,14 +8,11 @@ import (
 // A Unit that has not run since an upgrade has no recorded reads, and does not notice an edit of a file that it reads. If its counterpart in
 // a promoted environment did, that file would seem to be the counterpart's own, and would be deployed there without a test.
 
-// A readsTest makes the reads of one environment's Units depend on the records of another. The zero value lets all reads count.
-type readsTest struct{ target, source *observed.State }
-
-// WithoutUntestedReads returns a Comparer for which the reads of a Unit of target do not count while its counterpart in source has no
-// record of reads. target must be the state that was passed to WithReadsOf. If source is nil, all reads count.
-func (c *Comparer) WithoutUntestedReads(target, source *observed.State) *Comparer {
+// WithoutUntestedReads returns a Comparer for which the reads of a Unit of the own Side do not count while its counterpart in source
+// has no record of reads. If source is nil, all reads count.
+func (c *Comparer) WithoutUntestedReads(source *observed.State) *Comparer {
 	with := *c
-	with.readsTest = readsTest{target: target, source: source}
+	with.testedBy = source
 	return &with
 }
 
@@ -30,15 +27,15 @@ func HasReads(state *observed.State) bool {
 }
 
 // countedReads is recordedReads without the reads that do not count.
-func (t readsTest) countedReads(state *observed.State, name string) records.Reads {
+func (c *Comparer) countedReads(state *observed.State, name string) records.Reads {
 	reads := recordedReads(state, name)
-	if len(reads) == 0 || state != t.target || t.source == nil {
+	if len(reads) == 0 || state != c.own.State || c.testedBy == nil {
 		return reads
 	}
 	u := state.Unit(name)
-	theirs := observed.CounterpartFinder{}.Counterpart(t.source, observed.CounterpartKeyOf(name, u.Kind, u.Spec))
+	theirs := observed.CounterpartFinder{}.Counterpart(c.testedBy, observed.CounterpartKeyOf(name, u.Kind, u.Spec))
 	canRecord := theirs != nil && theirs.Kind == u.Kind && theirs.Source() != nil && !theirs.Source().SelectsNoFiles()
-	if canRecord && recordedReads(t.source, theirs.Name) == nil {
+	if canRecord && recordedReads(c.testedBy, theirs.Name) == nil {
 		return nil
 	}
 	return reads

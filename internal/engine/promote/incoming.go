@@ -52,9 +52,11 @@ func (p *promotion) newIncoming(ctx context.Context, view *environment.View) (_ 
 	if in.release != nil {
 		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !in.release.Has(name) })
 	}
-	if in.files, err = in.promoting.Comparer(p.op.newComparer(envs).WithReadsOf(view.Environment, view.State)); err != nil {
+	upstream, err := in.promoting.Upstream()
+	if err != nil {
 		return nil, err
 	}
+	in.files = p.op.newComparer(envs).WithReads(inputs.Side{Environment: view.Environment, State: view.State}, upstream)
 	if in.ours, err = in.tracer.At(view.Environment, view.Desired); err != nil {
 		return nil, err
 	}

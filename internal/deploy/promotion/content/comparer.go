@@ -52,10 +52,10 @@ func newComparer(ctx context.Context, reader *builder.Reader, r Request) (_ *com
 	if c.previous, err = r.Target.Origins().Promotions(); err != nil {
 		return nil, err
 	}
-	c.files = reader.NewComparer().WithSettingsOf(c.documents.Source).
-		WithReadsOf(r.Target.Environment, r.Target.State).PromotingFrom(r.From.Environment, c.source)
+	c.files = reader.NewComparer().WithSettingsOf(c.documents.Source).WithReads(
+		inputs.Side{Environment: r.Target.Environment, State: r.Target.State}, inputs.Side{Environment: r.From.Environment, State: c.source})
 	if !r.Selection.Hotfix {
-		c.files = c.files.WithoutUntestedReads(r.Target.State, c.source)
+		c.files = c.files.WithoutUntestedReads(c.source)
 	}
 	return c, nil
 }

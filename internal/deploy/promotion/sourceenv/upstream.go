@@ -41,7 +41,8 @@ func (r Reader) Untested(ctx context.Context, files *inputs.Comparer, change Cha
 	if err != nil {
 		return nil, err
 	}
-	from := upstream{name: change.Source, state: state, history: history.New(r.Store, state, cache), files: files.WithReadsOf(change.Source, state)}
+	from := upstream{name: change.Source, state: state, history: history.New(r.Store, state, cache),
+		files: files.WithReads(inputs.Side{Environment: change.Source, State: state}, inputs.Side{})}
 	for _, name := range slices.Sorted(maps.Keys(brought)) {
 		untested, err := from.hasNotRun(ctx, brought[name])
 		if err != nil {
