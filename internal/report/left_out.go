@@ -46,6 +46,22 @@ func (l LeftOut) explain() *Explanation {
 	return e.Concerning(l.Units...)
 }
 
+// AddLeftOut adds the left-out services that the run does not list yet, each with its finding. It returns those services.
+func (r *Run) AddLeftOut(services []LeftOut) (added []LeftOut) {
+	for _, service := range services {
+		if slices.ContainsFunc(r.LeftOut, func(known LeftOut) bool { return known.Service == service.Service }) {
+			continue
+		}
+		r.LeftOut = append(r.LeftOut, service)
+		r.Problems = append(r.Problems, service.Problem())
+		added = append(added, service)
+	}
+	return added
+}
+
+// MarkStopped records that the holds on some services have refused all documents of the run.
+func (r *Run) MarkStopped(services []LeftOut) { r.Stopped, r.LeftOut = true, services }
+
 // MarkHeld sets the result of a run that left services out, unless it failed, is stale or has Units that still wait.
 func (r *Run) MarkHeld() {
 	if len(r.LeftOut) > 0 && !slices.Contains([]Result{RunFailed, RunStale, RunWaiting}, r.Result) {

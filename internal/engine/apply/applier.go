@@ -3,9 +3,11 @@ package apply
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -86,14 +88,14 @@ func (a *Applier) Expansion() builder.Expansion { return a.built.Expansion }
 // Chain returns the approved change that the Applier continues, or nil.
 func (a *Applier) Chain() *Chain { return a.chain }
 
+// Reporter returns the log of the Applier, which is silent for one of a Quiet or Trial Operation.
+func (a *Applier) Reporter() operation.Reporter { return a.op.Report }
+
 // Observe records a view as known to this run. The guards take later differences as the work of other runs.
 func (a *Applier) Observe(view *environment.View) { a.guards.Observe(view) }
 
 // ReportClone logs how the user's clone differs from the documents. Call it after a build or Expand.
 func (a *Applier) ReportClone(ctx context.Context) { a.guards.ReportClone(ctx, a.built.Expansion) }
-
-// ReportCloneAfterBuild makes the next build call ReportClone.
-func (a *Applier) ReportCloneAfterBuild() { a.log.clonePending = true }
 
 // A Guard may refuse to publish a candidate on a view.
 type Guard func(context.Context, *environment.View, *desired.Candidate) error
@@ -118,10 +120,24 @@ func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.
 			return err
 		}
 	}
-	a.warnOfReturningArtifacts(ctx, view, c)
-	a.warnOfReintroductions(ctx, view, c)
+	a.warnOnce(a.liftWarnings(ctx, view, c))
 	a.WarnOfVanished(ctx, view, c)
 	return nil
+}
+
+// WarnOfVanished logs the vanishedWarnings of a candidate, each once.
+func (a *Applier) WarnOfVanished(ctx context.Context, view *environment.View, c *desired.Candidate) {
+	a.warnOnce(vanishedWarnings(ctx, a.op.Environments.Store.History, view, c))
+}
+
+// warnOnce logs the warnings that the Applier has not logged before, and keeps them for Findings.
+func (a *Applier) warnOnce(warnings []report.Problem) {
+	for _, warning := range warnings {
+		if !slices.ContainsFunc(a.log.returning, warning.SameAs) {
+			a.log.returning = append(a.log.returning, warning)
+			a.op.Report.Emit(warning)
+		}
+	}
 }
 
 // NotHeld is the guard that refuses a candidate of this Applier which changes frozen Units.

@@ -23,12 +23,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // An Operation builds and publishes desired state.
@@ -90,21 +90,33 @@ func (op *Operation) Apply(ctx context.Context, r Request) (operation.Outcome, e
 		return operation.Outcome{}, err
 	}
 	op.Report.Invalid(run.Units)
-	op.ReportLineage(ctx, &run, done.View.Desired)
-	err = cmp.Or(FailUnrenderable(&run, done.Candidate), a.InvalidInPreview(&run))
+	run.Lineage = op.ReportLineage(ctx, done.View)
+	if err = a.Failure(done.Candidate, run.Units); err != nil {
+		run.Result = report.RunFailed
+	}
 	op.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Publication: done.Publication}, err
 }
 
-// FailUnrenderable marks a run as failed and returns an error if the candidate has Units that cannot be rendered, or that
-// read values which a desired document cannot store. The other Units are not affected.
-func FailUnrenderable(run *report.Run, c *desired.Candidate) error {
-	units := c.Failed()
-	if len(units) == 0 {
-		return nil
+// Failure returns the error that fails a run although it has published or previewed its candidate, or nil. That is the error of
+// Unrenderable, or an invalid Receipt or Artifact in the results of a dry run, which fails as a plan does.
+func (a *Applier) Failure(c *desired.Candidate, results []report.UnitResult) error {
+	if err := Unrenderable(c); err != nil {
+		return err
 	}
-	run.Result = report.RunFailed
-	return &operation.DriverError{Units: units}
+	if invalid := unitresult.InvalidUnits(results); a.Builder.Request.Dry && len(invalid) > 0 {
+		return &unitresult.InvalidEvidenceError{Units: invalid}
+	}
+	return nil
+}
+
+// Unrenderable returns an error if a candidate has Units that cannot be rendered, or that read values which a desired document cannot
+// store. The other Units are not affected.
+func Unrenderable(c *desired.Candidate) error {
+	if units := c.Failed(); len(units) > 0 {
+		return &operation.DriverError{Units: units}
+	}
+	return nil
 }
 
 // OpenChain reads the documents that a chain approves, and returns their Applier.
@@ -129,7 +141,7 @@ func (op *Operation) readToPublish(ctx context.Context, s *environment.Scope, r 
 func (op *Operation) forDocuments(s *environment.Scope, r Request, in *builder.Documents, chain *Chain) *Applier {
 	b := op.Builder.New(s, op.withPlannedHolds(r), in, nil)
 	a := op.start(b, settings{purpose: DocumentsPurpose(s.Environment, in, r.Partition), chain: chain})
-	a.ReportCloneAfterBuild()
+	a.log.clonePending = true
 	return a
 }
 
@@ -214,10 +226,12 @@ func (op *Operation) Tidy(ctx context.Context, view *environment.View) {
 	}
 }
 
-// ReportLineage logs the chain of promotions that led to a desired commit, and stores it in the run's report.
-func (op *Operation) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
+// ReportLineage logs and returns the chain of promotions that led to the desired commit of a view, or nil.
+func (op *Operation) ReportLineage(ctx context.Context, view *environment.View) *report.Lineage {
 	promotions := sourceenv.Reader{Store: op.Environments.Store, Emit: op.Report.Emit}
-	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {
-		op.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage).AsDetail())
+	lineage := promotions.Lineage(ctx, view.Environment, view.Desired)
+	if lineage != nil {
+		op.Report.Emit(report.Notef("LINEAGE", "%v", lineage).AsDetail())
 	}
+	return lineage
 }

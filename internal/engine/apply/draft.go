@@ -40,7 +40,7 @@ func (d Drafter) Draft(ctx context.Context, view *environment.View, leases map[s
 	if liftsHolds := len(view.Holds.ChangedBy(a.HoldLift(view))) > 0; liftsHolds || !allowed(view, candidate) {
 		return nil, false
 	}
-	p := &publication{applier: a, op: a.op, locked: map[string]Lock{}}
+	p := &publication{applier: a, op: a.op, locked: lockSet{}}
 	change, err := p.change(ctx, view, candidate)
 	if err != nil {
 		return nil, false

@@ -70,12 +70,12 @@ func (op *Operation) deletedSince(ctx context.Context, view *environment.View, h
 	return deleted
 }
 
-// ReportReverted logs and returns a notice if the user has reverted the documents to match a rollback, but has not lifted
-// its hold. That hold would stop the user's next change.
+// RevertedNotice returns a notice if the user has reverted the documents to match a rollback, but has not lifted
+// its hold. That hold would stop the user's next change. It returns nil otherwise.
 //
 // Call it only after the guards have accepted the documents. They refuse every change to a frozen Unit, so an accepted
 // document of such a Unit must match the rollback.
-func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
+func (a *Applier) RevertedNotice(view *environment.View) *report.Explanation {
 	if a.Documents().FromDesiredState || a.Builder.Request.LiftHold {
 		return nil
 	}
@@ -83,9 +83,9 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 	if len(reverted) == 0 {
 		return nil
 	}
-	e := report.Explain("Git now matches the rollback, but its hold remains and will stop the next change to %s", report.Names(reverted.Units())).
-		Concerning(reverted.Units()...)
-	return []report.Problem{a.op.Report.Problem(report.Notice, e.Offering(reverted.Remedy()).Note("NOTE"))}
+	units := reverted.Units()
+	return report.Explain("Git now matches the rollback, but its hold remains and will stop the next change to %s", report.Names(units)).
+		Concerning(units...).Offering(reverted.Remedy())
 }
 
 // declaresAll reports whether the documents of the run declare each of the Units.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -31,6 +32,9 @@ type Lock struct {
 	Pruning *planreview.Pruning
 }
 
+// A lockSet has the Locks of a publication, by Unit.
+type lockSet map[string]Lock
+
 // admittedEdits returns the edits of a candidate that no lease and no missing approval blocks. A converge leaves out the locked Units,
 // records them in locked and publishes the rest. A run that does not deploy, such as apply, fails if any edited Unit is locked. pinned
 // has the heads of the lease and hold branches that the push depends on.
@@ -48,24 +52,17 @@ func (p *publication) admittedEdits(ctx context.Context, view *environment.View,
 	if !a.Builder.Request.Deploys {
 		return c.Edits(), refusal()
 	}
-	all, err := p.op.Runner.Leases.Blocking(ctx, view.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
+	direct, err := p.op.directLocks(ctx, view, pinned, c.Edits(), prunings)
 	if err != nil {
 		return nil, err
 	}
-	for name, l := range all {
-		p.locked[name] = Lock{Reason: p.op.Runner.Leases.Reason(ctx, view.Scope, l, ""), Outcome: p.op.Runner.Leases.Outcome(ctx, l)}
-	}
-	for _, pruning := range prunings.unapproved() {
-		p.locked[pruning.Approval.Unit] = Lock{Outcome: report.Blocked, Pruning: pruning}
-	}
-	if err := p.lockDependents(view, c); err != nil {
+	maps.Copy(p.locked, direct)
+	if p.locked, err = p.locked.withDependents(view, c, a.Documents()); err != nil {
 		return nil, err
 	}
-	for from, to := range c.Moves() {
-		if p.isLocked(from) || p.isLocked(to) { // a rename cannot be left out of the candidate, so the whole publication is refused
-			clear(p.locked)
-			return nil, refusal()
-		}
+	if p.locked.locksRename(c.Moves()) { // a rename cannot be left out of the candidate, so the whole publication is refused
+		clear(p.locked)
+		return nil, refusal()
 	}
 	for name := range p.locked {
 		c.Keep(name)
@@ -78,37 +75,65 @@ func (p *publication) admittedEdits(ctx context.Context, view *environment.View,
 	return slices.DeleteFunc(c.Edits(), func(e gitstate.Edit) bool { return keepsApproval && e.Path == resource.ApprovalPath }), nil
 }
 
-func (p *publication) isLocked(name string) bool { return p.locked[name].Outcome != "" }
+// directLocks returns the Locks of the edited Units that have a lease themselves, or a loss without its approval.
+func (op *Operation) directLocks(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
+	edits []gitstate.Edit, prunings Prunings) (lockSet, error) {
+	all, err := op.Runner.Leases.Blocking(ctx, view.Scope, pinned, view.Desired, view.Observed, editedUnits(edits))
+	if err != nil {
+		return nil, err
+	}
+	locks := lockSet{}
+	for name, l := range all {
+		locks[name] = Lock{Reason: op.Runner.Leases.Reason(ctx, view.Scope, l, ""), Outcome: op.Runner.Leases.Outcome(ctx, l)}
+	}
+	for _, pruning := range prunings.unapproved() {
+		locks[pruning.Approval.Unit] = Lock{Outcome: report.Blocked, Pruning: pruning}
+	}
+	return locks, nil
+}
 
-// lockDependents locks the changes of the transitive dependents of the locked Units. A dependent that was published alone would
+func (s lockSet) has(name string) bool { return s[name].Outcome != "" }
+
+// locksRename reports whether the old or the new name of a renamed Unit is locked.
+func (s lockSet) locksRename(moves map[string]string) bool {
+	for from, to := range moves {
+		if s.has(from) || s.has(to) {
+			return true
+		}
+	}
+	return false
+}
+
+// withDependents returns the set with Locks for the changes of the transitive dependents. A dependent that was published alone would
 // be deployed before the change that it needs. A Unit that gives an object to a locked one counts too, or its controller would prune it.
-func (p *publication) lockDependents(view *environment.View, c *desired.Candidate) error {
-	if len(p.locked) == 0 {
-		return nil
+func (s lockSet) withDependents(view *environment.View, c *desired.Candidate, documents *builder.Documents) (lockSet, error) {
+	if len(s) == 0 {
+		return s, nil
 	}
 	after, err := view.After(c)
 	if err != nil {
-		return err
+		return s, err
 	}
 	next := after.State
-	order := workset.Set{State: next, Documents: p.applier.Documents()}.Schedule()
+	order := workset.Set{State: next, Documents: documents}.Schedule()
 	edited := editedUnits(c.Edits())
+	locked := maps.Clone(s)
 	for {
-		for name, dependency := range order.Behind(p.isLocked) {
+		for name, dependency := range order.Behind(locked.has) {
 			_, changes := slices.BinarySearch(edited, name)
 			u := next.Unit(name)
 			stays := u != nil && u.Metadata.Deletion == nil
 			isChangedDependent := changes && name != dependency
-			if isChangedDependent && stays && p.locked[name].Pruning == nil {
-				p.locked[name] = p.locked[dependency].behind(dependency)
+			if isChangedDependent && stays && locked[name].Pruning == nil {
+				locked[name] = locked[dependency].behind(dependency)
 			}
 		}
-		unlocked := slices.DeleteFunc(slices.Clone(edited), p.isLocked)
-		giver, receiver := findMove(view.State, next, unlocked, slices.Sorted(maps.Keys(p.locked)))
+		unlocked := slices.DeleteFunc(slices.Clone(edited), locked.has)
+		giver, receiver := findMove(view.State, next, unlocked, slices.Sorted(maps.Keys(locked)))
 		if giver == "" {
-			return nil
+			return locked, nil
 		}
-		p.locked[giver] = p.locked[receiver].behind(receiver)
+		locked[giver] = locked[receiver].behind(receiver)
 	}
 }
 

@@ -62,18 +62,24 @@ func (op *Operation) Unchecked(err error) report.Problem {
 		Quoting(op.Runner.Masker.String(err.Error())).Problem(report.Warning)
 }
 
-// warnOfReintroductions warns once about each rolled-back release that --lift-hold lets the documents bring back. A promotion has its own warning.
-func (a *Applier) warnOfReintroductions(ctx context.Context, view *environment.View, c *desired.Candidate) {
-	if c == nil || !a.Builder.Request.LiftHold || a.Builder.Promoting != nil {
-		return
+// liftWarnings returns a warning for each rolled-back Artifact or release that --lift-hold lets a candidate bring back. A promotion has its
+// own warning about releases.
+func (a *Applier) liftWarnings(ctx context.Context, view *environment.View, c *desired.Candidate) []report.Problem {
+	if c == nil || !a.Builder.Request.LiftHold {
+		return nil
+	}
+	warnings := artifactWarnings(ReturningArtifacts(ctx, view, a.HoldLift(view)), c)
+	if a.Builder.Promoting != nil {
+		return warnings
 	}
 	reintroductions, err := a.findReintroductions(ctx, view, c)
 	if err != nil {
-		a.warnOnce(a.op.Unchecked(err))
+		warnings = append(warnings, a.op.Unchecked(err))
 	}
 	for _, reintroduction := range reintroductions {
-		a.warnOnce(reintroduction.Explain(report.Textf("this")).Problem(report.Warning))
+		warnings = append(warnings, reintroduction.Explain(report.Textf("this")).Problem(report.Warning))
 	}
+	return warnings
 }
 
 func (a *Applier) findReintroductions(ctx context.Context, view *environment.View, c *desired.Candidate) (_ []Reintroduction, err error) {
@@ -83,12 +89,4 @@ func (a *Applier) findReintroductions(ctx context.Context, view *environment.Vie
 		}
 	}
 	return a.op.ReintroductionsAfter(ctx, view, a.freed, c)
-}
-
-// warnOnce logs a warning about a lift, unless the Applier has done so before.
-func (a *Applier) warnOnce(warning report.Problem) {
-	if !slices.ContainsFunc(a.log.returning, warning.SameAs) {
-		a.log.returning = append(a.log.returning, warning)
-		a.op.Report.Emit(warning)
-	}
 }

@@ -53,10 +53,7 @@ func (op *Operation) ReportPolicy(ctx context.Context, rep operation.Reporter, v
 		return effects, err
 	}
 	if len(policy.Loosened) > 0 {
-		line, column := s.Configuration.Document.Locate("/spec/policy")
-		problem := report.Explain("this commit loosens the policy of `%s`, which takes effect only once it is on `%s`", s.Environment, policy.Branch).
-			Quoting(strings.Join(policy.Loosened, ", ")).Problem(report.Warning)
-		problem.Position = report.Position{File: s.Configuration.File, Line: int(line), Column: int(column)}
+		problem := loosenedWarning(s, policy)
 		rep.Emit(problem)
 		effects.Problems = append(effects.Problems, problem)
 	}
@@ -66,4 +63,13 @@ func (op *Operation) ReportPolicy(ctx context.Context, rep operation.Reporter, v
 		effects.Problems = append(effects.Problems, rep.Problem(report.Notice, e.OmittedFromPages().Note("NOTE")))
 	}
 	return effects, nil
+}
+
+// loosenedWarning returns the warning that the looser policy of an Environment document is not in force yet.
+func loosenedWarning(s *environment.Scope, policy *environment.Policy) report.Problem {
+	line, column := s.Configuration.Document.Locate("/spec/policy")
+	problem := report.Explain("this commit loosens the policy of `%s`, which takes effect only once it is on `%s`",
+		s.Environment, policy.Branch).Quoting(strings.Join(policy.Loosened, ", ")).Problem(report.Warning)
+	problem.Position = report.Position{File: s.Configuration.File, Line: int(line), Column: int(column)}
+	return problem
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
 
 // preview returns the results of the Units in the state that publishing a candidate would give.
@@ -20,16 +19,6 @@ func (a *Applier) preview(ctx context.Context, view *environment.View, c *desire
 	results, err := a.Results(after, c)
 	MarkPlanned(results, after.State, ProposedUnits(view.Desired, c))
 	return results, err
-}
-
-// InvalidInPreview fails a dry run that has found an invalid Receipt or Artifact, as a plan does.
-func (a *Applier) InvalidInPreview(run *report.Run) error {
-	units := unitresult.InvalidUnits(run.Units)
-	if !a.Builder.Request.Dry || len(units) == 0 {
-		return nil
-	}
-	run.Result = report.RunFailed
-	return &unitresult.InvalidEvidenceError{Units: units}
 }
 
 // MarkPlanned notes in the results of a dry run which Units it would change. A Unit that fails, or waits for a value, keeps that

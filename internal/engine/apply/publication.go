@@ -48,7 +48,7 @@ type publication struct {
 
 	// candidate, locked and prunings are those of the last attempt.
 	candidate *desired.Candidate
-	locked    map[string]Lock
+	locked    lockSet
 	prunings  Prunings
 	// lifted are the holds that any attempt has lifted, as they were before.
 	lifted holds.List
@@ -63,9 +63,7 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 	if a.Builder.Request.Dry || len(p.candidate.Edits()) == 0 {
 		p.reportUnpublished(view)
 		prunings, err := a.Prunings(ctx, view, p.candidate)
-		for _, warning := range prunings.Warnings() {
-			a.warnOnce(warning)
-		}
+		a.warnOnce(prunings.Warnings())
 		return publish.Result{View: view}, err
 	}
 	done, err := p.op.Publisher.Publish(ctx, view, publish.ChangeBuilder{
@@ -84,7 +82,7 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 	}
 	a.Observe(done.View)
 	p.reportLocked()
-	p.op.ReportApproved(slices.DeleteFunc(p.prunings, func(pruning *planreview.Pruning) bool { return p.isLocked(pruning.Approval.Unit) }))
+	p.op.ReportApproved(slices.DeleteFunc(p.prunings, func(pruning *planreview.Pruning) bool { return p.locked.has(pruning.Approval.Unit) }))
 	return done, nil
 }
 
@@ -94,7 +92,7 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 func (p *publication) prepare(ctx context.Context, view *environment.View) (*environment.View, error) {
 	a := p.applier
 	p.candidate = nil
-	p.locked, p.prunings = map[string]Lock{}, nil
+	p.locked, p.prunings = lockSet{}, nil
 	candidate, err := a.Check(ctx, view, view)
 	if err != nil {
 		return view, err

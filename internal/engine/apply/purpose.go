@@ -42,10 +42,12 @@ type Purpose struct {
 // A ProposalWriter returns the title and text of a candidate's pull request.
 type ProposalWriter func(ctx context.Context, view *environment.View, c *desired.Candidate) (title string, text report.Proposal, err error)
 
-// WithProposal returns an Applier that takes over from a, and words its pull requests with write.
-func (a *Applier) WithProposal(write ProposalWriter) *Applier {
+// ForPublication returns an Applier that takes over from a, once the operation has chosen its content. It words its pull requests with
+// write, and its first build calls ReportClone.
+func (a *Applier) ForPublication(write ProposalWriter) *Applier {
 	next := *a
 	next.purpose.proposal = write
+	next.log.clonePending = true
 	return &next
 }
 
@@ -150,7 +152,7 @@ func (p *publication) change(ctx context.Context, view *environment.View, c *des
 	if err != nil {
 		return nil, err
 	}
-	if err := p.addCoverage(ctx, view, c, &text); err != nil {
+	if text, err = p.withCoverage(ctx, view, c, text); err != nil {
 		return nil, err
 	}
 	out.Review = &forge.PullRequest{Title: title, Body: markdown.ProposalBody(text)}

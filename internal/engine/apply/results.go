@@ -20,10 +20,14 @@ import (
 // Conclude completes the report of a run that has published a candidate, or previewed it.
 func (a *Applier) Conclude(ctx context.Context, run *report.Run, done Applied) (err error) {
 	view, c, p := done.View, done.Candidate, done.Publication
-	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
+	run.Problems = slices.Concat(run.Problems, a.Findings())
+	if e := a.RevertedNotice(view); e != nil {
+		run.Problems = append(run.Problems, a.op.Report.Problem(report.Notice, e.Note("NOTE")))
+	}
 	run.DesiredRevision = view.Desired.Revision()
 	run.Result = report.RunUnchanged
-	a.ReportLeftOut(run)
+	added := run.AddLeftOut(a.LeftOut().Report())
+	a.op.Report.LeftOut(added)
 	if a.Builder.Request.Dry {
 		if len(c.Edits()) > 0 {
 			run.Result = report.RunPlanned

@@ -17,25 +17,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// addCoverage extends the text of a pull request that belongs to a chain. The first pull request lists all the levels
-// that its merge approves. A later one names the merge that approved it.
-func (p *publication) addCoverage(ctx context.Context, view *environment.View, c *desired.Candidate, text *report.Proposal) error {
+// withCoverage returns the extended text of a pull request that belongs to a chain. The first pull request lists all the
+// levels that its merge approves. A later one names the merge that approved it.
+func (p *publication) withCoverage(ctx context.Context, view *environment.View, c *desired.Candidate,
+	text report.Proposal) (report.Proposal, error) {
 	a := p.applier
 	if a.chain != nil {
-		p.addProof(c, text)
-		return nil
+		return withProof(text, a.chain, c.ChangedUnits()), nil
 	}
 	if !slices.ContainsFunc(c.Edits(), func(e gitstate.Edit) bool { return e.Path == resource.ApprovalPath && !e.Delete }) {
-		return nil
+		return text, nil
 	}
 	levels := levelsOf(a.Documents(), c)
 	if len(levels) < 2 {
-		return nil
+		return text, nil
 	}
 	drafts, err := a.Predict(ctx, view, builder.Predictions{Assumed: func(string) expression.Assumer { return nothingAssumed{} }})
 	if err != nil {
-		return err
+		return text, err
 	}
+	text.Units = slices.Clone(text.Units)
 	at := map[string]int{}
 	for i, u := range text.Units {
 		at[u.Unit] = i
@@ -61,16 +62,16 @@ func (p *publication) addCoverage(ctx context.Context, view *environment.View, c
 	slices.SortStableFunc(text.Units, func(a, b report.ProposedUnit) int { return a.Level - b.Level })
 	text.Next = fmt.Sprintf("Merging this approves the whole change, all %d levels of it. The converge after the merge publishes each level without another review when its inputs are available, "+
 		"as long as nothing else differs from these documents. No driver has run for this proposal.", len(levels))
-	return nil
+	return text, nil
 }
 
-// addProof adds the approving merge to the text of a pull request.
-func (p *publication) addProof(c *desired.Candidate, text *report.Proposal) {
-	on := p.applier.chain
+// withProof returns the text of a pull request for some Units of a chain, with the approving merge.
+func withProof(text report.Proposal, on *Chain, units []string) report.Proposal {
 	text.Lead = fmt.Sprintf("This is %s of a change that was approved as a whole. It is built from the same documents, and only adds values that were unknown then: "+
-		"gitopsctr replayed the approved proposal to verify that. The branch rejects direct pushes, so merge this manually or automatically.", on.LevelText(c.ChangedUnits()))
+		"gitopsctr replayed the approved proposal to verify that. The branch rejects direct pushes, so merge this manually or automatically.", on.LevelText(units))
 	text.Facts = append([]report.Fact{{Name: "Approved by the merge", Value: on.Merge.Revision()}}, text.Facts...)
 	text.Next = "The converge after the merge continues with the next level. As a required check, gitopsctr check-candidate repeats the verification."
+	return text
 }
 
 // nothingAssumed is an expression.Assumer that supplies no values. Passing it makes a build produce the drafts of waiting

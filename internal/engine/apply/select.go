@@ -42,7 +42,9 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 		return nil
 	}
 	a.selected = set.Covered()
-	a.reportAdded(set)
+	for _, note := range addedNotes(set) {
+		a.log.added = append(a.log.added, a.op.Report.Problem(report.Notice, note))
+	}
 	a.use(all.Restrict(a.selected))
 	// The expansion fails if a selected template has new parameters, which its unselected Stacks on the desired branch do not
 	// fit. Those Stacks have to change with the template, so their documents are put back.
@@ -61,15 +63,15 @@ func (a *Applier) use(documents *builder.Documents) {
 // SelectsByName reports whether Select was given Units or Stacks.
 func (a *Applier) SelectsByName() bool { return a.byName }
 
-// reportAdded lists the producers that a selection adds, apart from those that it always brings.
-func (a *Applier) reportAdded(set workset.Set) {
+// addedNotes lists the producers that a selection adds, apart from those that it always brings.
+func addedNotes(set workset.Set) (notes []report.Note) {
 	named := set.Graph().Line(set.Targets())
 	for _, added := range set.Selected().Added {
 		if !slices.Contains(named, added.Unit) {
-			note := report.Explain("`%s` is deployed too", added.Unit).Quoting(added.Why()).Note("INCLUDES")
-			a.log.added = append(a.log.added, a.op.Report.Problem(report.Notice, note))
+			notes = append(notes, report.Explain("`%s` is deployed too", added.Unit).Quoting(added.Why()).Note("INCLUDES"))
 		}
 	}
+	return notes
 }
 
 // hasTemplateOf reports whether the documents include the template of a Stack.

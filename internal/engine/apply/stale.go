@@ -28,7 +28,9 @@ func IsRefusal(err error) bool {
 
 // RecordDeclined sets the result of a run whose documents were declined, and logs and records the cause.
 func (op *Operation) RecordDeclined(run *report.Run, cause error) {
-	ReportStopped(run, cause)
+	if held, ok := errors.AsType[*guard.HeldError](cause); ok {
+		run.MarkStopped(held.Services.Report())
+	}
 	if run.Result = Declined(cause); run.Result == report.RunHeld {
 		run.Problems = append(run.Problems, op.Report.Refusal(report.Warning, "HELD", cause))
 	} else {

@@ -5,15 +5,17 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// WarnOfVanished warns once about each Unit that keeps a value which its producer lacks after a candidate, and says how to bring it up
-// to date. A rollback has its own warning while its hold lasts.
-func (a *Applier) WarnOfVanished(ctx context.Context, view *environment.View, c *desired.Candidate) {
+// vanishedWarnings returns a warning for each Unit that keeps a value which its producer lacks after a candidate, with the way to bring
+// it up to date. A rollback has its own warning while its hold lasts.
+func vanishedWarnings(ctx context.Context, commits *gitstate.History, view *environment.View,
+	c *desired.Candidate) (warnings []report.Problem) {
 	for _, v := range c.Vanished() {
 		if view.Origins().Hold(v.Producer).Restored() {
 			continue
@@ -28,21 +30,23 @@ func (a *Applier) WarnOfVanished(ctx context.Context, view *environment.View, c 
 		case v.Requested:
 			e = e.Advising("change its reference, or restore that value")
 		case !view.Origins().Hold(v.Consumer).Frozen():
-			e = e.Offering(a.update(ctx, view, c, v))
+			e = e.Offering(updateRemedy(ctx, commits, view, c, v))
 		}
-		a.warnOnce(e.Problem(report.Warning))
+		warnings = append(warnings, e.Problem(report.Warning))
 	}
+	return warnings
 }
 
-// update returns the operation that makes a consumer and its producer fit again.
-func (a *Applier) update(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.RemovedValues) remedy.Remedy {
+// updateRemedy returns the operation that makes a consumer and its producer fit again.
+func updateRemedy(ctx context.Context, commits *gitstate.History, view *environment.View, c *desired.Candidate,
+	v desired.RemovedValues) remedy.Remedy {
 	r := remedy.Converging(view.Environment, v.Consumer).To(remedy.Update)
 	if policy, err := view.Rules.Policy(); err == nil && policy.ByPromotion() { // the run has reported an invalid policy
 		r.Operation, r.Converges = remedy.Promote, true
 		switch {
 		case !policy.Proven(): // it cannot select Units
 			r.Units = nil
-		case a.producerIsBehind(ctx, view, c, v):
+		case producerIsBehind(ctx, commits, view, c, v):
 			r.Units = []string{v.Producer}
 		}
 	}
@@ -52,7 +56,8 @@ func (a *Applier) update(ctx context.Context, view *environment.View, c *desired
 
 // producerIsBehind reports whether the producer was promoted from an earlier commit than the consumer, as after its rollback, and the
 // request does not release it. It is false if the commits cannot be compared.
-func (a *Applier) producerIsBehind(ctx context.Context, view *environment.View, c *desired.Candidate, v desired.RemovedValues) bool {
+func producerIsBehind(ctx context.Context, commits *gitstate.History, view *environment.View, c *desired.Candidate,
+	v desired.RemovedValues) bool {
 	if d, _ := c.Decision(v.Producer); d.Declaration != nil && !d.Declaration.Published {
 		return false
 	}
@@ -61,6 +66,6 @@ func (a *Applier) producerIsBehind(ctx context.Context, view *environment.View, 
 	if producer.Document == "" || consumer.Document == "" || producer.Document == consumer.Document {
 		return false
 	}
-	earlier, _ := a.op.Environments.Store.History.IsAncestor(ctx, producer.Document, consumer.Document)
+	earlier, _ := commits.IsAncestor(ctx, producer.Document, consumer.Document)
 	return earlier
 }

@@ -31,16 +31,15 @@ func ReturningArtifacts(ctx context.Context, view *environment.View, lift holds.
 	return returning
 }
 
-// warnOfReturningArtifacts warns once about each rolled-back Artifact that --lift-hold lets return, unless the candidate replaces it.
-func (a *Applier) warnOfReturningArtifacts(ctx context.Context, view *environment.View, c *desired.Candidate) {
-	if c == nil || !a.Builder.Request.LiftHold {
-		return
-	}
-	for _, r := range ReturningArtifacts(ctx, view, a.HoldLift(view)) {
+// artifactWarnings returns a warning for each returning Artifact that a candidate does not replace.
+func artifactWarnings(returning []ReturningArtifact, c *desired.Candidate) (warnings []report.Problem) {
+	for _, r := range returning {
 		if !r.isReplacedBy(c) {
-			a.warnOnce(r.Explain().Advising("release a fix of `%s` in the same run, or roll it back too", r.Producer).UnitProblem(report.Warning, r.Unit))
+			e := r.Explain().Advising("release a fix of `%s` in the same run, or roll it back too", r.Producer)
+			warnings = append(warnings, e.UnitProblem(report.Warning, r.Unit))
 		}
 	}
+	return warnings
 }
 
 // isReplacedBy reports whether a candidate changes the producer, or lets it wait for a change.

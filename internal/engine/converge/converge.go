@@ -154,7 +154,7 @@ func (op *Operation) Converge(ctx context.Context, r Request) (operation.Outcome
 		op.Apply.Tidy(ctx, view)
 	}
 	if err == nil {
-		op.Apply.ReportLineage(ctx, &run, view.Desired)
+		run.Lineage = op.Apply.ReportLineage(ctx, view)
 		res.emitIdleLeases(ctx, run.Units)
 		op.adviseSettings(ctx, r, view, &run)
 		err = operation.DriversFailed(run.Units)

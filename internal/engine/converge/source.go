@@ -326,7 +326,7 @@ func (s *source) noteUncovered(cause error) {
 // report adds the source's findings to a run.
 func (s *source) report(run *report.Run) {
 	if s.held != nil {
-		apply.ReportStopped(run, s.held)
+		run.MarkStopped(s.held.Services.Report())
 		s.problems = append(s.problems, s.apply.Report.Refusal(report.Warning, "HELD", s.held))
 		if run.Result == report.RunClean {
 			run.Result = report.RunHeld
@@ -350,12 +350,15 @@ func (s *source) report(run *report.Run) {
 	}
 	run.Problems = append(run.Problems, s.problems...)
 	if s.mode == documents && run.Result == report.RunClean {
-		run.Problems = append(run.Problems, s.applier.ReportReverted(s.view)...)
+		if e := s.applier.RevertedNotice(s.view); e != nil {
+			run.Problems = append(run.Problems, s.applier.Reporter().Problem(report.Notice, e.Note("NOTE")))
+		}
 	}
 	if s.mode != desiredOnly {
 		run.SourceRevision = s.applier.Documents().Revision
 		run.Problems = append(run.Problems, s.applier.Findings()...)
-		s.applier.ReportLeftOut(run)
+		added := run.AddLeftOut(s.applier.LeftOut().Report())
+		s.applier.Reporter().LeftOut(added)
 		run.MarkHeld()
 	}
 	s.reportFrozen(run)

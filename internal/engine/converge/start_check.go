@@ -105,7 +105,8 @@ func (res result) verdictOn(units []report.UnitResult) report.Result {
 // reportFrozen adds the services whose published changes a manual hold has stopped to those that the run has left out.
 func (s *source) reportFrozen(run *report.Run) {
 	frozen := report.Matching(*run, func(r report.UnitResult) bool { return r.Reason.Has(reason.ChangeHeld) })
-	s.apply.ReportExclusions(run, builder.HeldServices(s.view, frozen))
+	added := run.AddLeftOut(builder.HeldServices(s.view, frozen).Report())
+	s.apply.Report.LeftOut(added)
 }
 
 // nextRetry says whether later runs repeat a failed deployment. In a promoted environment that also depends on their ResumeScope.

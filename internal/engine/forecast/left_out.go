@@ -7,7 +7,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/guard"
-	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -84,8 +83,11 @@ func (p *planning) recordAfterLift(record *changeset.Record, shown []report.Unit
 
 // reportHolds adds to a run which of its changes the holds will stop.
 func (p *planning) reportHolds(ctx context.Context, run *report.Run) {
-	apply.ReportStopped(run, p.declined)
-	p.applier.ReportLeftOut(run)
+	if held, ok := errors.AsType[*guard.HeldError](p.declined); ok {
+		run.MarkStopped(held.Services.Report())
+	}
+	added := run.AddLeftOut(p.applier.LeftOut().Report())
+	p.applier.Reporter().LeftOut(added)
 	p.reportFrozen(ctx, run)
 	if p.declined != nil || p.proposed != nil {
 		return

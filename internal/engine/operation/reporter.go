@@ -192,6 +192,13 @@ func Unconfirmed(err error) report.Note {
 	return report.Explain("every result is recorded, but the branches could not be read afterwards").Quoting(err.Error()).Note("WARN")
 }
 
+// LeftOut logs the services that a run has left out.
+func (rep Reporter) LeftOut(services []report.LeftOut) {
+	for _, service := range services {
+		rep.Emit(service.Note())
+	}
+}
+
 // Fallbacks logs the dryFallback values in a planned document.
 func (rep Reporter) Fallbacks(d desired.Decision) {
 	for _, r := range d.Fallbacks {

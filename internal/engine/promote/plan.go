@@ -40,10 +40,11 @@ func (pl planner) plan(ctx context.Context, run report.Run) (operation.Outcome, 
 	}
 	leftOut, lift := a.LeftOut(), a.HoldLift(view)
 	run.Operation = report.OpPlan
-	a.ReportLeftOut(&run)
+	added := run.AddLeftOut(leftOut.Report())
+	a.Reporter().LeftOut(added)
 	run.Emptied = emptiedBy(leftOut, view, candidate)
 	run.Problems = slices.Concat(run.Problems, pl.description.logUntested(found), p.warnOfOtherDigests(view, candidate), a.Findings())
-	if err := apply.FailUnrenderable(&run, candidate); err != nil {
+	if err := apply.Unrenderable(candidate); err != nil {
 		a.ReportWaits(candidate)
 		for _, name := range candidate.Failed() {
 			d, _ := candidate.Decision(name)

@@ -134,8 +134,7 @@ func (op *Operation) Promote(ctx context.Context, r Request) (operation.Outcome,
 	run.SourceRevision = p.envs.revision
 	run.Promotion = o.ofFix(run.Promotion)
 	run.Problems = d.log()
-	p = p.withApplier(p.applier.WithProposal(d.proposal))
-	p.applier.ReportCloneAfterBuild()
+	p = p.withApplier(p.applier.ForPublication(d.proposal))
 	if o.Plan {
 		return planner{promotion: p, description: d, view: view}.plan(ctx, run)
 	}

@@ -1,7 +1,6 @@
 package promote
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -45,12 +44,15 @@ func (pub publisher) publish(ctx context.Context, run report.Run, start time.Tim
 		return operation.Outcome{}, err
 	}
 	if !p.order.Dry {
-		p.op.Apply.ReportLineage(ctx, &run, view.Desired)
+		run.Lineage = p.op.Apply.ReportLineage(ctx, view)
 		if outcome.Deployment, err = p.deployment(ctx, pub.view, view, done.Candidate); err != nil {
 			return operation.Outcome{}, err
 		}
 	}
-	refused := cmp.Or(apply.FailUnrenderable(&run, done.Candidate), a.InvalidInPreview(&run))
+	refused := a.Failure(done.Candidate, run.Units)
+	if refused != nil {
+		run.Result = report.RunFailed
+	}
 	p.op.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, refused
