@@ -11,24 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
 )
 
-func TestRepositoryCellsHaveNoCredentials(t *testing.T) {
-	t.Parallel()
-	for repository, want := range map[string]string{
-		".":                                    ".",
-		"https://user:secret@host.test:8443/p": "https://host.test:8443/p",
-		"https://host.test/a@b?q=x@y#z":        "https://host.test/a@b?q=x@y#z",
-		"https://token@host.test":              "https://host.test",
-		"https://a@b@host.test/p":              "https://host.test/p",
-		"git@host.test:team/repository.git":    "host.test:team/repository.git",
-		"user:secret@host":                     "host",
-		"ssh://git@host.test/team/repository":  "ssh://host.test/team/repository",
-	} {
-		if got := withoutCredentials(repository); got != want {
-			t.Errorf("%s: want %s, got %s", repository, want, got)
-		}
-	}
-}
-
 func TestAcquisitionCells(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ acquisition, want string }{

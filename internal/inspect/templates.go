@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/publicurl"
 	"github.com/gitopsctr/gitopsctr/internal/report/texttable"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -51,7 +52,7 @@ func sourceContext(t *observed.Root, revision func(string) string) string {
 	if context.IsNull() {
 		return "-"
 	}
-	return withoutCredentials(context.Get("repository").Str()) + "@" + revision(context.Get("revision").Str())
+	return publicurl.WithoutLogin(context.Get("repository").Str()) + "@" + revision(context.Get("revision").Str())
 }
 
 // acquisition returns the ACQUISITION cell of a template. It says whether the template came from a Git repository, from a promotion or
@@ -65,8 +66,9 @@ func acquisition(a *document.Node) string {
 		asked := requested.Get("fromGit")
 		got := resolved.Get("fromGit")
 		either := func(key string) string { return texttable.OrDash(cmp.Or(got.Get(key).Str(), asked.Get(key).Str())) }
-		return fmt.Sprintf("git(repository=%s;requested=%s;resolved=%s;path=%s;document=%s)", withoutCredentials(either("repository")),
-			texttable.OrDash(asked.Get("revision").Str()), texttable.OrDash(got.Get("revision").Str()), either("path"), digest)
+		return fmt.Sprintf("git(repository=%s;requested=%s;resolved=%s;path=%s;document=%s)",
+			publicurl.WithoutLogin(either("repository")), texttable.OrDash(asked.Get("revision").Str()),
+			texttable.OrDash(got.Get("revision").Str()), either("path"), digest)
 	case "fromPromotion":
 		got := resolved.Get("fromPromotion")
 		part := func(key string) string { return texttable.OrDash(got.Get(key).Str()) }
@@ -82,17 +84,4 @@ func firstKey(n *document.Node) string {
 		return ""
 	}
 	return n.Fields()[0].Key
-}
-
-// withoutCredentials drops user names and passwords from a repository's address.
-func withoutCredentials(repository string) string {
-	scheme, rest, isURL := strings.Cut(repository, "://")
-	if !isURL {
-		return repository[strings.LastIndexByte(repository, '@')+1:]
-	}
-	end := len(rest)
-	if i := strings.IndexAny(rest, "/?#"); i >= 0 {
-		end = i
-	}
-	return scheme + "://" + rest[strings.LastIndexByte(rest[:end], '@')+1:]
 }

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/publicurl"
 )
 
 // An address is a parsed remote URL or path.
@@ -72,7 +74,7 @@ func parseURL(raw string, authority int) (address, error) {
 	var a address
 	if rest := raw[authority:]; u.User != nil {
 		// Messages may contain the encoded or the decoded form.
-		host := authorityOf(rest)
+		host := publicurl.Authority(rest)
 		written := host[:max(strings.LastIndex(host, "@"), 0)]
 		user, password, hasPassword := strings.Cut(written, ":")
 		decoded, _ := u.User.Password()
@@ -93,21 +95,8 @@ func parseURL(raw string, authority int) (address, error) {
 	if len(u.Fragment) >= minQuerySecret {
 		a.secrets = append(a.secrets, secret{"", u.Fragment}, secret{"", u.EscapedFragment()})
 	}
-	u.User = nil
-	u.RawQuery = ""
-	u.ForceQuery = false
-	u.Fragment = ""
-	u.RawFragment = ""
-	a.shown = u.String()
+	a.shown = publicurl.Of(u)
 	return a, nil
-}
-
-// authorityOf returns the user information, host and port at the start of the text that follows "://".
-func authorityOf(rest string) string {
-	if end := strings.IndexAny(rest, "/?#"); end >= 0 {
-		return rest[:end]
-	}
-	return rest
 }
 
 // isPort reports whether port is empty or a valid number. An unescaped slash in a password usually yields an invalid port.
@@ -127,21 +116,11 @@ var (
 // user:password@host:path.
 func RedactURLs(text string) string {
 	text = urlInText.ReplaceAllStringFunc(text, func(found string) string {
-		scheme := schemeOf.FindString(found)
-		rest := found[len(scheme):]
-		host := authorityOf(rest)
-		at := strings.LastIndex(host, "@")
-		_, port, _ := strings.Cut(host, ":")
-		invalidPort := strings.Trim(port, "0123456789") != ""
-		isIPv6 := strings.HasPrefix(host, "[")
-		if at < 0 && invalidPort && !isIPv6 {
-			at = strings.LastIndex(rest, "@") // the "port" is the start of a password with a slash in it
+		address := publicurl.WithoutLogin(found)
+		if end := strings.IndexAny(address, "?#"); end >= 0 {
+			return address[:end] + trailing(address[end:])
 		}
-		rest = rest[at+1:]
-		if end := strings.IndexAny(rest, "?#"); end >= 0 {
-			rest = rest[:end] + trailing(rest[end:])
-		}
-		return scheme + rest
+		return address
 	})
 	return scpInText.ReplaceAllString(text, "***@$1")
 }

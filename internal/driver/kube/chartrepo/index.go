@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/publicurl"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
@@ -271,13 +272,11 @@ func (e repositoryEntry) client() (*http.Client, error) {
 	return &http.Client{Transport: transport, Timeout: 10 * time.Minute}, nil
 }
 
-// redactURL removes the credentials and the query, which may hold a signature.
+// redactURL removes the credentials, the query and the fragment.
 func redactURL(address string) string {
 	u, err := url.Parse(address)
 	if err != nil {
 		return "its repository"
 	}
-	u.User = nil
-	u.RawQuery = ""
-	return u.String()
+	return publicurl.Of(u)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/base/publicurl"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -179,7 +180,11 @@ func publicValue(value string) string {
 		return value
 	}
 	if u, err := url.Parse(value); err == nil && u.Host != "" {
-		return (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
+		u.RawPath = "" // equal paths must be written alike
+		return publicurl.Of(u)
+	}
+	if strings.Contains(value, "://") {
+		return publicurl.WithoutLogin(value)
 	}
 	return value
 }
