@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // An Applier builds and publishes the desired state for one request. A converge calls it repeatedly, because new
@@ -207,4 +208,34 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 // Proposes reports whether candidates need a pull request.
 func (a *Applier) Proposes(view *environment.View) bool {
 	return view.Gated() && (a.chain == nil || a.chain.PushRejected)
+}
+
+// LeftOut returns the services that the Applier's candidates have left out so far, sorted. A build without documents releases no
+// service, and passes on those that the promotion before it left out.
+func (a *Applier) LeftOut() selection.Exclusions {
+	if a.Documents().FromDesiredState {
+		return a.Builder.Request.LeaveOut
+	}
+	return a.built.Excluded
+}
+
+// LeavesOut reports whether the Applier's candidates omit the document of a Unit.
+func (a *Applier) LeavesOut(unit string) bool { return a.built.Excluded.Has(unit) }
+
+// NoRevertedRename runs that guard alone, for a candidate of this Applier to which the others do not apply yet.
+func (a *Applier) NoRevertedRename(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	return a.guards.NoRevertedRename(ctx, view, a.resultOf(c))
+}
+
+// WithLastValues builds a candidate in which consumers do not wait for their changed producers, but take their last values. It shows
+// the edits of all levels at once, and must not be published.
+func (a *Applier) WithLastValues(ctx context.Context, view *environment.View) (_ *desired.Candidate, err error) {
+	a.built, err = a.Builder.Build(ctx, view, builder.LastValues(view.State), a.built)
+	return a.built.Candidate, err
+}
+
+// ReleasedWithLastValues is WithLastValues without the services that the request or a hold leaves out.
+func (a *Applier) ReleasedWithLastValues(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
+	built, err := a.Build(ctx, view, builder.LastValues(view.State))
+	return built.Candidate, err
 }

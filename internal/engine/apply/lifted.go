@@ -3,7 +3,9 @@ package apply
 import (
 	"context"
 	"slices"
+	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
@@ -89,4 +91,97 @@ func (a *Applier) findReintroductions(ctx context.Context, view *environment.Vie
 		}
 	}
 	return a.op.ReintroductionsAfter(ctx, view, a.freed, c)
+}
+
+// A Reintroduction is a part of a rolled-back release that some Units get again.
+type Reintroduction struct {
+	Units []string
+	// subject names the part, and reason is that of its rollback.
+	subject report.Text
+	reason  string
+}
+
+// Reintroductions groups the returns of an environment for messages. Each Unit is listed once, with its first return.
+func Reintroductions(environment string, returns []history.ReintroducedChange) (reintroductions []Reintroduction) {
+	listed := map[string]bool{}
+	for _, r := range returns {
+		if listed[r.Unit] {
+			continue
+		}
+		listed[r.Unit] = true
+		subject := DescribeRelease(environment, r.Rollback)
+		if !r.Content {
+			subject = report.Textf("%s of %s", describeSettings(r.Settings), subject)
+		}
+		isSame := func(c Reintroduction) bool {
+			return c.subject.String() == subject.String() && c.reason == r.Rollback.Reason
+		}
+		if i := slices.IndexFunc(reintroductions, isSame); i >= 0 {
+			reintroductions[i].Units = append(reintroductions[i].Units, r.Unit)
+		} else {
+			reintroductions = append(reintroductions, Reintroduction{Units: []string{r.Unit}, subject: subject, reason: r.Rollback.Reason})
+		}
+	}
+	return reintroductions
+}
+
+// Explain says that a cause, such as "this", brings the release back.
+func (c Reintroduction) Explain(cause report.Text) *report.Explanation {
+	return report.Explain("for %s, %s brings back %s", report.Names(c.Units), cause, c.subject).Quoting(c.reason)
+}
+
+// DescribeRelease names the release that a rollback withdrew, for use in a sentence.
+func DescribeRelease(environment string, r holds.Rollback) report.Text {
+	return report.Textf("the release that `%s` rolled back on %s", environment, report.Day(r.Commit.Time()))
+}
+
+func describeSettings(pointers []string) report.Text {
+	var names []string
+	for _, pointer := range pointers {
+		tokens, _ := document.ParsePointer(pointer) // they are the pointers of a spec's fields
+		names = append(names, strings.Join(tokens, "."))
+	}
+	if len(names) == 1 {
+		return report.Textf("the setting `%s`", names[0])
+	}
+	return report.Textf("the settings %s", report.Names(names))
+}
+
+// A ReturningArtifact is an Artifact that a rollback took from a Unit, and that the Unit takes again after a lift.
+type ReturningArtifact struct{ Unit, Producer string }
+
+// Explain returns the warning about it, without a remedy.
+func (r ReturningArtifact) Explain() *report.Explanation {
+	return report.Explain("`%s` still has the build that was rolled back, and without the hold this Unit gets it again", r.Producer)
+}
+
+// ReturningArtifacts returns the rolled-back Artifacts that a lift lets return. The view must still have the holds.
+func ReturningArtifacts(ctx context.Context, view *environment.View, lift holds.Lift) (returning []ReturningArtifact) {
+	after := view.WithHolds(view.Holds.After(lift)).Origins()
+	for _, unit := range view.Holds.ChangedBy(lift).Units() {
+		if after.Hold(unit).Frozen() {
+			continue
+		}
+		for _, producer := range view.Origins().WithdrawnArtifacts(ctx, unit) {
+			returning = append(returning, ReturningArtifact{Unit: unit, Producer: producer})
+		}
+	}
+	return returning
+}
+
+// artifactWarnings returns a warning for each returning Artifact that a candidate does not replace.
+func artifactWarnings(returning []ReturningArtifact, c *desired.Candidate) (warnings []report.Problem) {
+	for _, r := range returning {
+		if !r.isReplacedBy(c) {
+			e := r.Explain().Advising("release a fix of `%s` in the same run, or roll it back too", r.Producer)
+			warnings = append(warnings, e.UnitProblem(report.Warning, r.Unit))
+		}
+	}
+	return warnings
+}
+
+// isReplacedBy reports whether a candidate changes the producer, or lets it wait for a change.
+func (r ReturningArtifact) isReplacedBy(c *desired.Candidate) bool {
+	d, _ := c.Decision(r.Producer)
+	return d.Changed || len(d.Waits) > 0
 }

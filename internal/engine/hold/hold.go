@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
@@ -216,4 +217,88 @@ func (op *Operation) selectHolds(view *environment.View, named []string) []strin
 		}
 	}
 	return named
+}
+
+// holdEffects describes a hold that is not placed yet.
+func holdEffects(h holds.Hold) *report.Effects {
+	e := &report.Effects{Notes: []string{
+		"Until the hold is lifted, pushes and promotions deploy no new change to " + h.Scope() + ". Rollbacks and deletions still work.",
+	}}
+	e.Add(report.EffectHold, reason.Text(h.Reason), h.Units...)
+	return e
+}
+
+// liftEffects describes a lift that has not happened yet.
+func liftEffects(view *environment.View, lift holds.Lift) (e *report.Effects, ids []operation.EffectID) {
+	e = &report.Effects{}
+	after := view.WithHolds(view.Holds.After(lift)).Origins()
+	lifted := view.Holds.ChangedBy(lift)
+	selected := lift.Units
+	if selected == nil {
+		selected = slices.Concat(view.State.Names(), lifted.Units())
+	}
+	for _, h := range lifted {
+		for _, unit := range h.FreedBy(selected) {
+			why := h.Reason
+			switch {
+			case after.Hold(unit).Frozen():
+				why += "; another hold remains"
+			case h.IsRollback():
+				why += "; the next deployment can undo this rollback"
+			}
+			e.Add(report.EffectLiftHold, reason.HeldBy.With(cmp.Or(h.By, "an unknown user")).And(reason.Text(why)), unit)
+			ids = append(ids, liftID(h, unit))
+		}
+	}
+	if len(lifted) == 0 {
+		e.Notes = append(e.Notes, "No such hold is in force.")
+	}
+	return e, ids
+}
+
+// liftID identifies the end of a hold on a Unit. A hold on the environment is one effect, whichever Units that has by now.
+func liftID(h holds.Hold, unit string) operation.EffectID {
+	if h.All {
+		unit = h.Environment
+	}
+	return operation.NewEffectID(report.EffectLiftHold, unit, h.ID())
+}
+
+// liftWarnings returns a warning for each rolled-back Artifact or release that a lift lets return.
+func (op *Operation) liftWarnings(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem) {
+	for _, r := range apply.ReturningArtifacts(ctx, view, lift) {
+		e := r.Explain().Offering(holdAgain(view, r.Unit)).Advising("or release a fix of `%s` next", r.Producer)
+		warnings = append(warnings, e.UnitProblem(report.Warning, r.Unit))
+	}
+	pushed, err := op.warnOfPushedReleases(ctx, view, lift)
+	if err != nil {
+		pushed = []report.Problem{op.Apply.Unchecked(err)}
+	}
+	return append(warnings, pushed...)
+}
+
+// warnOfPushedReleases returns the warnings about the rolled-back releases that the source branch still has, if its pushes deploy.
+func (op *Operation) warnOfPushedReleases(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem, _ error) {
+	if view.IsPromoted() {
+		return nil, nil
+	}
+	lifted, err := op.Apply.Lifted(ctx, view, lift)
+	if lifted == nil {
+		return nil, err
+	}
+	branch, candidate, err := op.Status.NextDeployment(ctx, view)
+	if candidate == nil || err != nil {
+		return nil, err
+	}
+	reintroductions, err := op.Apply.ReintroductionsAfter(ctx, view, lifted, candidate)
+	for _, c := range reintroductions {
+		e := c.Explain(report.Textf("the next deployment of `%s`", branch)).Offering(holdAgain(view, c.Units...))
+		warnings = append(warnings, e.Advising("or revert or fix it on `%s` first", branch).Problem(report.Warning))
+	}
+	return warnings, err
+}
+
+// holdAgain returns the remedy that freezes some Units after their lift.
+func holdAgain(view *environment.View, units ...string) remedy.Remedy {
+	return remedy.Holding(view.Environment, units)
 }

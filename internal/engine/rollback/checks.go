@@ -2,13 +2,18 @@ package rollback
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -114,4 +119,75 @@ func checkInventory(state *observed.State, units []string) error {
 		}
 	}
 	return nil
+}
+
+// checkSources refuses a rollback whose drivers could not check out their source. The server drops a commit some time
+// after a force-push or a squash.
+func checkSources(ctx context.Context, store *gitstate.Store, s *states, restored unitSet) error {
+	checked := map[string]bool{"": true}
+	for _, name := range restored {
+		u := s.historic.Unit(name)
+		source := u.Source()
+		if source == nil || checked[source.Revision] || !u.Reconciles() {
+			continue
+		}
+		deployed, err := s.current.Deployed(name, u.Blob)
+		if err != nil {
+			return err
+		}
+		if deployed {
+			continue // its driver will not run
+		}
+		checked[source.Revision] = true
+		if err := checkSource(ctx, store, s.historic, u); err != nil {
+			return fmt.Errorf("cannot roll back %s: its source commit %s is not available (%w); push it from a clone that has it "+
+				"(git push origin %[2]s:refs/tags/restored-%.12[2]s), choose another revision, or revert the source instead",
+				name, source.Revision, err)
+		}
+	}
+	return nil
+}
+
+// checkSource returns an error if the source commit of a state's Unit cannot be fetched.
+func checkSource(ctx context.Context, store *gitstate.Store, state *observed.State, u *observed.Unit) error {
+	revision := u.Source().Revision
+	if state.Roots.SourceRepository(u) != "." {
+		_, err := store.SourceSnapshot(ctx, revision)
+		return err
+	}
+	// This clone may still have the commit, but the job that deploys the rollback has only the remote.
+	if served, err := store.History.Serves(ctx, revision); err != nil || served {
+		return err
+	}
+	return errors.New("the remote does not have it")
+}
+
+// checkMovedObjects refuses to restore only the receiver of an object that has moved between external manifests. A driver keeps such an
+// object, but another controller prunes it. Restoring the giver also takes back its other changes, so the user decides.
+func (r *Restoration) checkMovedObjects() error {
+	if !r.partial() {
+		return nil
+	}
+	restoring := func(name string) desired.Transition {
+		return desired.Transition{Before: desired.DocumentIn(r.states.current, name), After: desired.DocumentIn(r.states.historic, name)}
+	}
+	var givers, moves []string
+	for _, giver := range slices.DeleteFunc(slices.Clone(r.states.historic.Names()), r.units.has) {
+		for _, receiver := range r.units {
+			if object := desired.MovedObject(restoring(receiver), restoring(giver)); object != "" {
+				givers, moves = append(givers, giver), append(moves, object+" has moved from "+giver+" to "+receiver)
+			}
+		}
+	}
+	if len(givers) == 0 {
+		return nil
+	}
+	together := remedy.Remedy{Operation: remedy.Rollback, Environment: r.environment,
+		Revision: report.Abbreviate(r.states.target.Revision()), Reason: r.reason, Converges: true}
+	isDeleted := func(name string) bool { return isGone(r.states.current.Unit(name)) }
+	if !slices.ContainsFunc(givers, isDeleted) { // only a full rollback brings a Unit back
+		together.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.requested, givers))))
+	}
+	return report.Explain("this rollback would publish manifests without an object that ran before the release, so their controller would prune it").
+		Quoting(moves...).Offering(together).Err()
 }

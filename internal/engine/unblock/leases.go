@@ -226,3 +226,46 @@ func byName(actor string) string {
 func notLeased(unit string) report.Note {
 	return report.Explain("`%s` is not locked, so there is nothing to recover", unit).Note("KEEP")
 }
+
+// checkToken refuses a confirmation that was given for another lease. While a job waits for its approver, a later run may lock the Unit.
+func (r RecoverLeasesRequest) checkToken(selected []leases.Lease) error {
+	for _, l := range selected {
+		if r.Token != "" && l.Token != r.Token {
+			return fmt.Errorf("Unit %s is locked by %s, and %q is not the token of that lock; run recover to see what it needs",
+				l.QualifiedName, l.Owner, r.Token)
+		}
+	}
+	return nil
+}
+
+// risks tells an approver what the request's confirmations are taken to mean.
+func (r RecoverLeasesRequest) risks() (risks []string) {
+	if r.Stopped {
+		risks = append(risks, "Nothing checks that the run with the lock has stopped. If it has not, two runs will change the Unit at once.")
+	}
+	if r.StateRecovered {
+		risks = append(risks, "Nothing checks that the state was stored. The next deployment creates the resources that it lacks again.")
+	}
+	return risks
+}
+
+// reasonToRelease returns why a lease can be released, or "". It takes the request's word for the facts that nothing can check.
+func (op *Operation) reasonToRelease(ctx context.Context, l leases.Lease, r RecoverLeasesRequest) string {
+	switch {
+	case l.IsKept() && r.StateRecovered:
+		return "its state was recovered"
+	case l.IsKept(): // its run has kept it on purpose, because the tool could not save the state
+		return ""
+	}
+	switch holder, _ := op.Runner.Leases.HolderOf(ctx, l.EffectLease); {
+	case holder == leases.HolderRunning:
+		return ""
+	case l.Ended:
+		return "its effect had ended"
+	case holder == leases.HolderEnded:
+		return "its run is over"
+	case r.Stopped:
+		return "its run has stopped, as confirmed" + byName(op.Runner.Controller.By)
+	}
+	return ""
+}
