@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/planerrors"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -24,8 +25,9 @@ func (s *session) init(ctx context.Context, via *cli, extra []string) error {
 		output, err = via.runInit(ctx, s.driver, slices.Concat(extra, s.pinning.initFlags()))
 	}
 	if err != nil {
-		if via.failsInitAnyway(output, s.gaps()) {
-			err = finalError{err}
+		readsVariables := via.tool.Product == tools.OpenTofu || via.module.Constants
+		if s.gaps().FailsInit(output, readsVariables) {
+			err = planerrors.Final(err)
 		}
 		return driver.Uninitialized(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/planerrors"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
@@ -184,7 +185,7 @@ func (s *session) reportRemoteRun() error {
 
 func (s *session) submitVersions(r driver.Resolved) error {
 	if err := s.unit.OnResolved(r); err != nil {
-		return finalError{err}
+		return planerrors.Final(err)
 	}
 	s.pinning.resolved = &r
 	return nil

@@ -4,21 +4,16 @@ import (
 	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/planerrors"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // A plannedState holds the changes that a plan would make to the outputs of a state. The controller passes it to the plans of later
 // Units, which may read that state with terraform_remote_state or a Terragrunt dependency block.
 type plannedState struct {
-	state config.PlannedState
+	planerrors.Producer
 	// terragruntDir is the directory of a Terragrunt unit, by which dependency blocks name it, or "".
 	terragruntDir string
-	// producer is the name of the Unit. exact reports that its apply does no more than its plan shows.
-	producer string
-	exact    bool
-	// lostIDs is that of planGaps.
-	lostIDs []string
 }
 
 // String implements driver.PlannedState.
@@ -30,9 +25,9 @@ func (s *session) plannedState(p *plans.Plan, exact bool) driver.PlannedState {
 	if p.Origin != plans.FromJSON || p.Changes.Outputs == 0 {
 		return nil
 	}
-	planned := plannedState{state: p.PlannedState(s.state.Addresses()), producer: s.unit.QualifiedName, exact: exact}
+	planned := plannedState{Producer: planerrors.Producer{Name: s.unit.QualifiedName, State: p.PlannedState(s.state.Addresses()), Exact: exact}}
 	if exact {
-		_, planned.lostIDs = p.CertainLosses(unitGaps(s.unit).lostIDs)
+		_, planned.LostIDs = p.CertainLosses(unitGaps(s.unit).LostIDs())
 	}
 	if s.spec.Terraform.Terragrunt != nil {
 		planned.terragruntDir = path.Join(s.spec.Source.Path, s.spec.Terraform.Terragrunt.Unit)

@@ -22,6 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/install"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/planerrors"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
@@ -103,13 +104,12 @@ func (*Driver) Capabilities() driver.Capabilities {
 // Plan previews Reconcile without locking or writing the state.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	plan, err := operate(ctx, d, u, operation{[]string{"plan"}, previewing}, (*session).plan)
-	plan.FailsAnyway = isFinal(err)
+	plan.FailsAnyway = planerrors.IsFinal(err)
 	return plan, err
 }
 
 func (s *session) plan(ctx context.Context) (driver.Plan, error) {
-	gaps := s.gaps()
-	gaps.lookups = gaps.resources && s.looksUp()
+	gaps := s.gaps().WithLookups(s.looksUp)
 	p, err := s.planner.previewUnknown(ctx, s.unknownInputs(), gaps)
 	if err != nil {
 		return driver.Plan{}, err
@@ -117,7 +117,7 @@ func (s *session) plan(ctx context.Context) (driver.Plan, error) {
 	inexact := cmp.Or(p.Inexactness(), s.substitutesInexactness())
 	if err := s.checkPlan(ctx, p); err != nil {
 		if s.refusesAnyway(p, inexact == "") {
-			err = finalError{err}
+			err = planerrors.Final(err)
 		}
 		return driver.Plan{}, err
 	}
@@ -127,7 +127,7 @@ func (s *session) plan(ctx context.Context) (driver.Plan, error) {
 	known := s.observer.plannedOutputs(ctx, p)
 	err = s.review(ctx, p)
 	return driver.Plan{Changes: p.Changes, Text: p.Text, Warnings: s.warned, Outputs: known, State: s.plannedState(p, inexact == ""),
-		Inexact: inexact, NoLookups: !gaps.lookups, LeftUnknown: s.planner.leftUnknown(p)}, err
+		Inexact: inexact, NoLookups: !gaps.HasLookups(), LeftUnknown: s.planner.leftUnknown(p)}, err
 }
 
 // PlanTeardown previews Destroy without locking or writing the state.

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/planerrors"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
@@ -33,9 +34,9 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 			return substitute.Refusal(op.command[0])
 		case op.purpose.ignoresDependencies():
 			s.cli.note("Terragrunt uses " + used + ".")
-		case unitGaps(s.unit).knowsProducers() && unit.NeedsAtApply(ctx, substitute):
-			return finalError{&driver.Error{Op: "terragrunt plan", Detail: "it uses " + used + ", which are neither in its state nor in its plan",
-				Fix: "correct the names, or give " + substitute.Dependency + " these outputs and a Unit; mock outputs are never applied"}}
+		case unitGaps(s.unit).KnowsProducers() && unit.NeedsAtApply(ctx, substitute):
+			return planerrors.Final(&driver.Error{Op: "terragrunt plan", Detail: "it uses " + used + ", which are neither in its state nor in its plan",
+				Fix: "correct the names, or give " + substitute.Dependency + " these outputs and a Unit; mock outputs are never applied"})
 		case substitute.IsMock(), substitute.Kind == tgrun.Old && !s.showsSubstitutesAsUnknown():
 			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")
 		}
@@ -48,7 +49,7 @@ func plannedOutputs(u driver.Unit) tgrun.Planned {
 	planned := tgrun.Planned{}
 	for _, p := range plannedStates(u) {
 		if p.terragruntDir != "" {
-			planned[p.terragruntDir] = p.state.Changes
+			planned[p.terragruntDir] = p.State.Changes
 		}
 	}
 	return planned

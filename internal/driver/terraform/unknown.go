@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/planerrors"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
@@ -31,28 +32,30 @@ const emptyState = `{"version": 4, "terraform_version": "1.0.0", "serial": 1, "l
 // applied values or the references' dryFallback values.
 //
 // fromTerragrunt holds the variables that get unknown values from Terragrunt's inputs.
-func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.PlannedVariable, gaps planGaps) (*plans.Plan, error) {
+func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.PlannedVariable,
+	gaps planerrors.Gaps) (*plans.Plan, error) {
 	secrets := pl.unknownSecrets()
 	in := config.PlannedInputs{Variables: slices.Concat(pl.unknownVariables(), secrets, fromTerragrunt),
 		EmptyState:  filepath.Join(pl.unit.TempDir, "empty.tfstate"),
 		ShowUnknown: len(pl.unit.Unknown)+len(secrets) > 0 || pl.unit.Upstream.ShowUnknown}
 	for _, planned := range plannedStates(pl.unit) {
-		in.States = append(in.States, planned.state)
+		in.States = append(in.States, planned.State)
 	}
 	if len(in.Variables)+len(in.States) == 0 {
 		p, err := pl.preview(ctx, planMode{})
 		if err == nil {
 			return p, nil
 		}
-		if !gaps.excuse(pl.diagnostics) || pl.failsEvaluation(ctx, gaps) || pl.failsAnyway(ctx, gaps) {
-			err = finalError{err}
+		judge := pl.judge(gaps)
+		if !gaps.Excuse(pl.diagnostics) || judge.FailsEvaluation(ctx, pl.diagnostics) || judge.FailsAnyway(ctx, pl.diagnostics) {
+			err = planerrors.Final(err)
 		}
 		return p, pl.excuseDefaults(ctx, err, in)
 	}
 	if err := os.WriteFile(in.EmptyState, []byte(emptyState), privateFile); err != nil {
 		return nil, err
 	}
-	pl.unit.Log = userNames{pl.unit.Log} // diagnostics quote the rewritten module
+	pl.unit.Log = planerrors.UserNamesWriter(pl.unit.Log) // diagnostics quote the rewritten module
 	p, err := pl.previewInputs(ctx, in, gaps)
 	return p, pl.excuseDefaults(ctx, err, in)
 }
@@ -63,7 +66,7 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 //
 // The last attempt reads the stored states, which would hide an error that the planned outputs cause. Its plan therefore counts only if the
 // gaps excuse the errors before it. An error that misses an added name must remain in that attempt, since the stored states lack the name.
-func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, gaps planGaps) (*plans.Plan, error) {
+func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, gaps planerrors.Gaps) (*plans.Plan, error) {
 	knownProviders := in
 	knownProviders.KeepProviderSources = true
 	knownCounts := knownProviders
@@ -86,21 +89,21 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 	var protected []string // the resources whose prevent_destroy has refused an attempt
 	earlier := *pl.warned
 	for i, attempt := range attempts {
-		if i == len(attempts)-1 && !gaps.excuse(pl.diagnostics) {
-			hidden = finalError{gaps.explain(lastFailure, pl.diagnostics)}
-			if !gaps.excuseWithAddedNames(pl.diagnostics) {
+		if i == len(attempts)-1 && !gaps.Excuse(pl.diagnostics) {
+			hidden = planerrors.Final(gaps.Explain(lastFailure, pl.diagnostics))
+			if !gaps.ExcuseWithAddedNames(pl.diagnostics) {
 				return nil, hidden
 			}
 		}
 		module, err := pl.rewrite(attempt.inputs)
-		if errors.Is(err, config.ErrPlannedType) && gaps.onlyUnknown() {
-			return nil, finalError{err}
+		if errors.Is(err, config.ErrPlannedType) && gaps.OnlyUnknown() {
+			return nil, planerrors.Final(err)
 		}
 		if err != nil {
 			return nil, err
 		}
 		if i == 0 {
-			gaps.inexact = gaps.inexact || module.Inexact != ""
+			gaps = gaps.WithRewrite(module)
 		} else {
 			sameAsBefore := maps.EqualFunc(lastTried.Files, module.Files, bytes.Equal)
 			if ctx.Err() != nil || sameAsBefore {
@@ -119,20 +122,20 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs, g
 		if err == nil {
 			p.Inexact = cmp.Or(attempt.inexact, module.Inexact)
 			for j, warning := range *pl.warned {
-				(*pl.warned)[j] = withUserNames(warning)
+				(*pl.warned)[j] = planerrors.WithUserNames(warning)
 			}
 			return p, nil
 		}
-		lastFailure = inUserTerms(err)
+		lastFailure = planerrors.InUserTerms(err)
 		failure = cmp.Or(failure, lastFailure)
 		lastTried = module
-		if pl.hasFinalError(ctx, gaps, i == 0) {
-			return nil, finalError{gaps.explain(lastFailure, pl.diagnostics)}
+		if pl.judge(gaps).HasFinalError(ctx, pl.diagnostics, i == 0) {
+			return nil, planerrors.Final(gaps.Explain(lastFailure, pl.diagnostics))
 		}
-		protected = lists.Union(protected, protectedResources(pl.diagnostics))
+		protected = lists.Union(protected, planerrors.ProtectedResources(pl.diagnostics))
 	}
-	if pl.failsAnyway(ctx, gaps) {
-		return nil, finalError{lastFailure}
+	if pl.judge(gaps).FailsAnyway(ctx, pl.diagnostics) {
+		return nil, planerrors.Final(lastFailure)
 	}
 	return nil, failure
 }

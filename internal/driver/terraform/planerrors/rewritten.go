@@ -1,4 +1,4 @@
-package terraform
+package planerrors
 
 import (
 	"errors"
@@ -21,30 +21,32 @@ var (
 	generatedValue = regexp.MustCompile(`local\.gitopsctr_\w+(\[\d+\])?`)
 )
 
-// withUserNames restores the references that config.Rewrite has replaced, in a text of the tool.
-func withUserNames(text string) string {
+// WithUserNames restores the references that config.Rewrite has replaced, in a text of the tool.
+func WithUserNames(text string) string {
 	text = generatedName.ReplaceAllString(text, "$1.")
 	text = generatedState.ReplaceAllString(text, remoteStatePrefix)
 	return generatedValue.ReplaceAllString(text, "(planned value)")
 }
 
-// userNames is a writer that applies withUserNames. It takes whole lines.
+// UserNamesWriter returns a writer that applies WithUserNames. It takes whole lines.
+func UserNamesWriter(to io.Writer) io.Writer { return userNames{to} }
+
 type userNames struct{ to io.Writer }
 
 func (w userNames) Write(line []byte) (int, error) {
-	_, err := io.WriteString(w.to, withUserNames(string(line)))
+	_, err := io.WriteString(w.to, WithUserNames(string(line)))
 	return len(line), err
 }
 
-// inUserTerms rewords the failed plan of a rewritten module, whose text the user has never seen. If the tool has only rejected unknown
+// InUserTerms rewords the failed plan of a rewritten module, whose text the user has never seen. If the tool has only rejected unknown
 // values, the error becomes one line: the module is valid, and the tool's advice does not apply.
-func inUserTerms(err error) error {
+func InUserTerms(err error) error {
 	failed, ok := errors.AsType[*driver.Error](err)
 	if !ok || failed.Error() != err.Error() {
 		return err
 	}
 	reworded := *failed
-	reworded.Detail = withUserNames(failed.Detail)
+	reworded.Detail = WithUserNames(failed.Detail)
 	if argument := needsKnownValue(failed.Detail); argument != "" {
 		reworded.Op = ""
 		reworded.Detail = argument + " needs a value that is known only after apply"
