@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/changesite"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
@@ -54,6 +55,21 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	out.Warnings = a.versionFileWarnings("")
 	a.checkModule(&out)
 	return out
+}
+
+// Sites implements driver.ChangeLocator. It finds no site for a Terragrunt Unit, whose module is copied and partly generated.
+func (d *Driver) Sites(base, head driver.Tree) driver.SiteFinder {
+	finder := changesite.NewFinder(&d.modules, base, head)
+	return func(unit driver.EditedUnit, change driver.ResourceChange) *driver.Site {
+		s := document.As[spec](unit.Spec)
+		dir, exists := head.Real(path.Clean(s.Source.Path))
+		if !exists || s.Terraform.Terragrunt != nil {
+			return nil
+		}
+		root := changesite.Root{Dir: dir, Tofu: d.tools.ExpectsTofu(s.Terraform.toolRequest(), head, dir),
+			Variables: s.Terraform.Variables, VarFiles: s.Terraform.VarFiles}
+		return finder.Find(root, unit, change)
+	}
 }
 
 // versionFileWarnings reports a version file that the run will ignore or refuse. The warning has no Pointer, because many Units may share

@@ -1,4 +1,6 @@
-package terraform
+// Package changesite finds the line of code that is responsible for a planned change, for the annotations of a pull request. It compares
+// the modules of two trees, and runs no tool.
+package changesite
 
 import (
 	"path"
@@ -12,18 +14,29 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// Sites implements driver.ChangeLocator. It finds no site for a Terragrunt Unit, whose module is copied and partly generated.
-func (d *Driver) Sites(base, head driver.Tree) driver.SiteFinder {
-	f := &siteFinder{driver: d, base: base, head: head, modules: map[moduleDir]moduleVersions{}, varFiles: map[string]blockVersions{}}
-	return f.find
-}
-
-// A siteFinder follows addresses from a root module through its local modules, and compares their blocks between two trees.
-type siteFinder struct {
-	driver     *Driver
+// A Finder follows addresses from a root module through its local modules, and compares their blocks between two trees. It caches
+// the files that it reads, and is not safe for concurrent use.
+type Finder struct {
+	reader     *config.Reader
 	base, head driver.Tree
 	modules    map[moduleDir]moduleVersions
 	varFiles   map[string]blockVersions
+}
+
+// NewFinder returns a Finder for the edits between two trees. It shares a cache of modules with its caller.
+func NewFinder(reader *config.Reader, base, head driver.Tree) *Finder {
+	return &Finder{reader: reader, base: base, head: head, modules: map[moduleDir]moduleVersions{}, varFiles: map[string]blockVersions{}}
+}
+
+// A Root is a root module, with the settings of its Unit that give values to variables.
+type Root struct {
+	// Dir is its directory, with symbolic links resolved.
+	Dir string
+	// Tofu reports that OpenTofu runs it.
+	Tofu bool
+	// Variables is terraform.variables, and VarFiles terraform.varFiles.
+	Variables *document.Node
+	VarFiles  []string
 }
 
 // A moduleDir is a directory as one tool reads it.
@@ -50,21 +63,16 @@ func (d declaration) sibling(name string) declaration {
 	return declaration{dir: d.dir, name: name, call: d.call}
 }
 
-func (f *siteFinder) find(unit driver.EditedUnit, change driver.ResourceChange) *driver.Site {
-	s := document.As[spec](unit.Spec)
-	dir, exists := f.head.Real(path.Clean(s.Source.Path))
-	if !exists || s.Terraform.Terragrunt != nil {
-		return nil
-	}
-	root := moduleDir{dir, f.driver.tools.ExpectsTofu(s.Terraform.toolRequest(), f.head, dir)}
-	chain, removed := f.follow(root, change.Address)
+// Find returns the site of a change in the plan of a Unit, or nil if that is unknown.
+func (f *Finder) Find(root Root, unit driver.EditedUnit, change driver.ResourceChange) *driver.Site {
+	chain, removed := f.follow(moduleDir{root.Dir, root.Tofu}, change.Address)
 	switch {
 	case removed:
 		return &driver.Site{}
 	case len(chain) == 0:
 		return nil
 	}
-	t := &tracer{siteFinder: f, unit: unit, settings: s.Terraform, visited: map[string]bool{}}
+	t := &tracer{Finder: f, unit: unit, root: root, visited: map[string]bool{}}
 	sites := t.causes(chain, change)
 	for _, d := range chain {
 		sites = append(sites, f.edits(d)...)
@@ -83,7 +91,7 @@ var addressStep = regexp.MustCompile(`([^][. ]+\.[^][. ]+)(?:\[("(?:[^"\\]|\\.)*
 
 // follow returns the declarations that lead to a resource, the innermost first. That is the call of a module if the module is downloaded,
 // or cannot be read. removed reports that one of the declarations does not exist.
-func (f *siteFinder) follow(dir moduleDir, address string) (chain []declaration, removed bool) {
+func (f *Finder) follow(dir moduleDir, address string) (chain []declaration, removed bool) {
 	var call *declaration
 	for _, step := range addressStep.FindAllStringSubmatch(address, -1) {
 		key, _ := strconv.Unquote(step[2]) // "" without a key
@@ -102,14 +110,14 @@ func (f *siteFinder) follow(dir moduleDir, address string) (chain []declaration,
 }
 
 // called returns the directory of the module that a declaration calls, and false if that is no local module.
-func (f *siteFinder) called(d declaration) (moduleDir, bool) {
-	source := f.driver.modules.Module(f.head, d.dir.path, d.dir.tofu).Calls[strings.TrimPrefix(d.name, "module.")]
+func (f *Finder) called(d declaration) (moduleDir, bool) {
+	source := f.reader.Module(f.head, d.dir.path, d.dir.tofu).Calls[strings.TrimPrefix(d.name, "module.")]
 	dir, exists := f.head.Real(path.Join(d.dir.path, source))
 	return moduleDir{dir, d.dir.tofu}, exists && source != ""
 }
 
 // blocks returns the blocks of a declaration in the order of their precedence: its overrides, and then the original.
-func (f *siteFinder) blocks(d declaration) (blocks []blockVersions) {
+func (f *Finder) blocks(d declaration) (blocks []blockVersions) {
 	module := f.read(d.dir)
 	for i, block := range slices.Backward(module.head.ByName[d.name]) {
 		versions := blockVersions{head: block}
@@ -122,7 +130,7 @@ func (f *siteFinder) blocks(d declaration) (blocks []blockVersions) {
 }
 
 // edits returns the first edit of each block of a declaration.
-func (f *siteFinder) edits(d declaration) (sites []driver.Site) {
+func (f *Finder) edits(d declaration) (sites []driver.Site) {
 	for _, block := range f.blocks(d) {
 		sites = append(sites, f.editAt(block)...)
 	}
@@ -130,26 +138,26 @@ func (f *siteFinder) edits(d declaration) (sites []driver.Site) {
 }
 
 // editAt returns the first edit of the value at a path in a block, if there is one.
-func (f *siteFinder) editAt(block blockVersions, path ...string) []driver.Site {
+func (f *Finder) editAt(block blockVersions, path ...string) []driver.Site {
 	if line := block.head.Part(path...).EditSince(block.base.Part(path...)); line > 0 {
 		return []driver.Site{f.site(block.head, line)}
 	}
 	return nil
 }
 
-func (f *siteFinder) site(block config.Block, edit int) driver.Site {
+func (f *Finder) site(block config.Block, edit int) driver.Site {
 	file, _ := f.head.Real(block.File) // it was read
 	return driver.Site{File: file, Start: block.Start, Edit: edit}
 }
 
-func (f *siteFinder) read(dir moduleDir) moduleVersions {
+func (f *Finder) read(dir moduleDir) moduleVersions {
 	if _, known := f.modules[dir]; !known {
 		f.modules[dir] = moduleVersions{config.ReadBlocks(f.base, dir.path, dir.tofu), config.ReadBlocks(f.head, dir.path, dir.tofu)}
 	}
 	return f.modules[dir]
 }
 
-func (f *siteFinder) readVarFile(name string) blockVersions {
+func (f *Finder) readVarFile(name string) blockVersions {
 	if _, known := f.varFiles[name]; !known {
 		f.varFiles[name] = blockVersions{config.ReadVarFileBlock(f.base, name), config.ReadVarFileBlock(f.head, name)}
 	}

@@ -1,4 +1,4 @@
-package terraform
+package changesite
 
 import (
 	"fmt"
@@ -14,9 +14,9 @@ import (
 // A tracer finds the edits that cause the loss of one resource. It follows the deciding arguments back through local values, the outputs
 // and calls of local modules, and variables. Its methods return the edits on that way, the nearest first.
 type tracer struct {
-	*siteFinder
-	unit     driver.EditedUnit
-	settings settings
+	*Finder
+	unit driver.EditedUnit
+	root Root
 	// visited has the values that were traced, so that each is traced once.
 	visited map[string]bool
 }
@@ -103,7 +103,7 @@ func (t *tracer) variable(d declaration, keys []string) []driver.Site {
 // rootVariable returns the edit of a variable in the Unit's document, or else in the last var file that sets it. It returns false if
 // neither does.
 func (t *tracer) rootVariable(root string, keys []string) (_ []driver.Site, isSet bool) {
-	if t.settings.Variables.Has(keys[0]) {
+	if t.root.Variables.Has(keys[0]) {
 		field, _ := document.ParsePointer(t.unit.Field) // it is valid
 		traced := slices.Concat([]string{"terraform", "variables"}, keys)
 		if shared := min(len(field), len(traced)); shared > 2 && slices.Equal(field[:shared], traced[:shared]) {
@@ -111,7 +111,7 @@ func (t *tracer) rootVariable(root string, keys []string) (_ []driver.Site, isSe
 		}
 		return nil, true
 	}
-	for _, name := range slices.Backward(slices.Concat(config.AutoVarFiles(t.head, root), t.settings.VarFiles)) {
+	for _, name := range slices.Backward(slices.Concat(config.AutoVarFiles(t.head, root), t.root.VarFiles)) {
 		file := t.readVarFile(path.Join(root, name))
 		_, exists := t.head.Real(file.head.File)
 		switch {
