@@ -207,12 +207,12 @@ func ExplanationOf(err error) *Explanation {
 }
 
 // AddWarning adds a warning about the Unit. It does not modify the list of a copy of the result.
-func (u *UnitResult) AddWarning(e *Explanation) { u.Warnings = append(slices.Clip(u.Warnings), e) }
+func (t *TaskResult) AddWarning(e *Explanation) { t.Warnings = append(slices.Clip(t.Warnings), e) }
 
 // AddToolWarnings adds warnings that are only known as text.
-func (u *UnitResult) AddToolWarnings(texts []string) {
+func (t *TaskResult) AddToolWarnings(texts []string) {
 	for _, text := range texts {
-		u.AddWarning(Quote(text))
+		t.AddWarning(Quote(text))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // An Outcome says how a run ended for one Unit. Some outcomes are special cases of a general one, as Blocked is of Failed. Test for a
@@ -97,26 +98,34 @@ func (u UnitResult) Waits() bool {
 	return u.Is(Waiting) || (u.Is(Applied) && hasWorkLeft)
 }
 
-// Fail sets the error of a Unit and makes it a failure. A Blocked Unit stays Blocked.
-func (u *UnitResult) Fail(message string) {
+// WithOutcome returns a copy with another outcome and its reason. It is for a rule that judges a finished result, as the check of a pull
+// request judges a failed plan.
+func (u UnitResult) WithOutcome(outcome Outcome, why reason.List) UnitResult {
+	u.Outcome, u.Reason = outcome, why
+	return u
+}
+
+// WithErrorText returns a copy that has failed with a message. A Blocked Unit stays Blocked.
+func (u UnitResult) WithErrorText(message string) UnitResult {
 	u.Err = message
-	if !u.Is(Failed) {
-		u.Outcome = Failed
+	if u.Is(Failed) {
+		return u
 	}
+	return u.WithOutcome(Failed, u.Reason)
 }
 
 // ErrUnneededApproval stops a Unit that has an approval code, although nothing blocks its plan.
 var ErrUnneededApproval = errors.New("this run would apply unapproved changes too, because nothing checks the Unit's approval code; " +
 	"if the plan needs no approval any more, omit the code, and otherwise keep the option that blocked the Unit")
 
-// FailWith is Fail for an error, whose place in a document or another file it keeps.
-func (u *UnitResult) FailWith(err error) {
-	u.Fail(err.Error())
+// WithError is WithErrorText for an error, whose place in a document or another file it keeps.
+func (u UnitResult) WithError(err error) UnitResult {
 	u.UnneededApproval = errors.Is(err, ErrUnneededApproval)
 	u.ErrAt = Problems(err)[0].Position
 	if located, ok := errors.AsType[*ToolError](err); ok {
 		u.ToolErrAt = located.At
 	}
+	return u.WithErrorText(err.Error())
 }
 
 // A ToolError is the error of a tool, with the place in the repository that its text names. At is the zero value if it names none.

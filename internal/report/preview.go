@@ -96,12 +96,10 @@ func (u UnitResult) AsPreviewed() UnitResult {
 		}
 	case u.Is(Waiting) && !u.Is(Unconfirmed) && !u.Teardown(): // it lacks a value
 	default:
-		u.Outcome = Planned
-		return u
+		return u.WithOutcome(Planned, u.Reason)
 	}
-	u.Outcome = Waiting
 	u.Forecast = &Forecast{Certainty: Deferred}
-	return u
+	return u.WithOutcome(Waiting, u.Reason)
 }
 
 // Question returns the confirmation prompt.

@@ -10,6 +10,9 @@ import (
 
 // A UnitResult is the result of one Unit in a run. Its parts have different sources, so an operation can combine the status that it has
 // read from the branches with the result of a task.
+//
+// The Outcome is decided when the result is constructed, and is never assigned. A rule that judges a finished result takes it as a value
+// and returns a copy, with WithOutcome, WithError or WithErrorText. internal/architecture tests that.
 type UnitResult struct {
 	Unit, Kind string
 	Outcome    Outcome

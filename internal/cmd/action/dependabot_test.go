@@ -13,7 +13,7 @@ func TestFailedPlanOfDependabotNamesItsSecrets(t *testing.T) {
 	t.Parallel()
 	failed := planOf("dev", "a")
 	failed.Result = report.RunFailed
-	failed.Units[0].Fail("no valid credential sources found")
+	failed.Units[0] = failed.Units[0].WithErrorText("no valid credential sources found")
 	for name, c := range map[string]struct {
 		env  map[string]string
 		run  report.Run

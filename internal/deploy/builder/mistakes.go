@@ -17,22 +17,27 @@ import (
 // other Units still deploy.
 type UnitErrors map[string]*document.Error
 
-// Fail marks the results of the Units in m as failed, unless a Unit is already deployed as its document declares. The result alone does
-// not show that: behind a change gate a Unit can be clean while its new document waits in the candidate c.
+// Fail replaces the results of the Units in m by those of Judge.
 func (m UnitErrors) Fail(results []report.UnitResult, c *desired.Candidate) {
-	for i := range results {
-		r := &results[i]
-		mistake := m[r.Unit]
-		if mistake == nil || r.Is(report.Failed) {
-			continue
-		}
-		d, _ := c.Decision(r.Unit)
-		if pending := r.Is(report.Waiting, report.Planned) || len(d.Waits) > 0; !pending {
-			continue
-		}
-		r.FailWith(mistake)
-		r.Position = r.ErrAt
+	for i, r := range results {
+		results[i], _ = m.Judge(r, c)
 	}
+}
+
+// Judge returns the result of a Unit in m as failed, unless the Unit has another error or is already deployed as its document declares.
+// The result alone does not show that: behind a change gate a Unit can be clean while its new document waits in the candidate c.
+func (m UnitErrors) Judge(r report.UnitResult, c *desired.Candidate) (_ report.UnitResult, fails bool) {
+	mistake := m[r.Unit]
+	if mistake == nil || r.Is(report.Failed) {
+		return r, false
+	}
+	d, _ := c.Decision(r.Unit)
+	if pending := r.Is(report.Waiting, report.Planned) || len(d.Waits) > 0; !pending {
+		return r, false
+	}
+	failed := r.WithError(mistake)
+	failed.Position = failed.ErrAt
+	return failed, true
 }
 
 // Cycles returns the dependency cycles among the selected Units. It looks only at the documents: if they reverse a dependency,

@@ -65,13 +65,14 @@ func (r *Reviewer) ForeseePruning(p *Pruning) {
 	r.foreseen[p.Approval.Unit] = foresight{approval: p.Approval}
 }
 
-// Block makes a result that of the Unit whose manifests were not published. Its texts have yet to be redacted.
-func (p *Pruning) Block(r *report.UnitResult) {
-	r.Kind, r.Outcome, r.Action, r.Reason = p.kind, report.Blocked, report.Apply, nil
+// Block returns the result of the Unit whose manifests were not published. Its texts have yet to be redacted.
+func (p *Pruning) Block(r report.UnitResult) report.UnitResult {
+	r.Kind, r.Action = p.kind, report.Apply
 	r.Changes, r.PlanText = p.proposal.WithData(p.proposal.Changes), p.proposal.Text
 	r.NeededApproval, r.GuardedData = p.Approval.Code, p.data
 	r.Delivery = report.Delivery{}
-	r.FailWith(fmt.Errorf("%w: %s\n%w", ErrBlocked, p.objection, &ApprovalError{Code: p.Approval.Code}))
+	err := fmt.Errorf("%w: %s\n%w", ErrBlocked, p.objection, &ApprovalError{Code: p.Approval.Code})
+	return r.WithOutcome(report.Blocked, nil).WithError(err)
 }
 
 // Warning returns the warning for a plan or a dry run, with the code.

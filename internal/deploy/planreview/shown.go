@@ -93,8 +93,8 @@ func (s *Shown) Judge(plan report.UnitResult) (_ report.UnitResult, blocked bool
 	if !blocked || plan.Is(report.Failed) {
 		return plan, false
 	}
-	plan.Outcome, plan.Err, plan.NeededApproval = report.Blocked, err.Error(), needed.Code
-	return plan, true
+	plan.Err, plan.NeededApproval = err.Error(), needed.Code
+	return plan.WithOutcome(report.Blocked, plan.Reason), true
 }
 
 // Forget removes the plans of a Unit that has carried them out, so that they allow nothing a second time.

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +25,7 @@ type deployment struct {
 func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, deployment, error) {
 	var evidence driver.Result
 	var failure error
-	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
+	result := w.reportCall(ctx, t, report.Applied, func(ctx context.Context, d driver.Driver, u driver.Unit) (callReport, error) {
 		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
 			failure = missing
 			return callReport{}, failure
@@ -46,7 +45,6 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dep
 		return outcome, failure
 	})
 	result.Delivery.Observed = t.Unit.DeliveredExternally()
-	result.Outcome = cmp.Or(result.Outcome, report.Applied)
 	return result, deployment{evidence, newReceiptVersions(result.Tool, t.journal.Versions)}, failure
 }
 
@@ -67,43 +65,41 @@ func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 	t.driverEnded()
 	cause := driverErr
 	if result.Is(report.Applied) {
-		if err := e.recordSuccess(ctx, t, held, evidence, &result); err != nil {
-			cause = err
-		}
+		result, cause = e.recordSuccess(ctx, t, held, evidence, result)
 	}
 	if result.Is(report.Failed) {
-		t.journal.Fail(ctx, cause, &result)
+		result = t.journal.Fail(ctx, cause, result)
 	} else if result.Is(report.Unconfirmed) {
-		t.recordStop(ctx, cause, &result)
+		result = t.recordStop(ctx, cause, result)
 	}
 	e.unlockAfter(ctx, held, t, driverErr, &result)
 	return result
 }
 
-// recordSuccess publishes the Receipt of a driver that succeeded, and updates result. If that fails, result becomes a failure.
-func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, evidence deployment, result *report.UnitResult) error {
+// recordSuccess publishes the Receipt of a driver that succeeded, and returns the result with it. If that fails, the Unit has failed.
+func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, evidence deployment,
+	result report.UnitResult) (report.UnitResult, error) {
 	published, err := e.publishReceipt(ctx, t, held, evidence, result.GivenApproval)
 	if err != nil {
-		result.Fail(e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err)))
+		message := e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
 		if conflict, ok := errors.AsType[*journal.ConflictError](err); ok {
-			result.Err = conflict.Error()
-			result.Remedies = conflict.Offered()
+			message, result.Remedies = conflict.Error(), conflict.Offered()
 		}
-		return &driver.Error{Op: "publish the Receipt", Err: err}
+		return result.WithErrorText(message), &driver.Error{Op: "publish the Receipt", Err: err}
 	}
 	result.State = report.Clean
 	result.Receipt = published.Path
 	result.ReceiptRevision = published.Revision
+	outcome, why := report.Applied, result.Reason
 	if evidence.Deferred != "" {
 		result.State = report.Ready
-		result.Outcome = report.PartlyApplied
-		result.Reason = reason.Text(e.Masker.String(evidence.Deferred))
+		outcome, why = report.PartlyApplied, reason.Text(e.Masker.String(evidence.Deferred))
 	}
 	if published.Moved {
 		result.State = report.Ready
-		result.Reason = result.Reason.And(reason.SupersededDuringRun.List())
+		why = why.And(reason.SupersededDuringRun.List())
 	}
-	return nil
+	return result.WithOutcome(outcome, why), nil
 }
 
 // newJournal returns the journal of a task. With the operation "", it refuses to let the driver change anything.

@@ -29,15 +29,14 @@ type callReport struct {
 	review    reviewReport
 }
 
-// reportCall runs a driver call with the Unit's timeout and retries, and under the review policy. It returns the redacted result. The
-// Outcome is a failure after an error, and otherwise "" for the caller to set.
-func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) report.UnitResult {
+// reportCall runs a driver call with the Unit's timeout and retries, and under the review policy. It returns the redacted result,
+// which has the outcome success unless the call ends with an error.
+func (w *Session) reportCall(ctx context.Context, t Task, success report.Outcome, call driverCall) report.UnitResult {
 	e := w.executor
 	start := e.Now()
-	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Action: t.action, Reason: t.Reason,
-		Producers: t.Unit.Producers()}
 	e.Emit(report.UnitStarted{Unit: t.Unit.Name, Kind: t.Unit.Kind, Action: t.action, Reason: t.Reason})
 	var outcome callReport
+	var tool string
 	var warnings []*report.Explanation
 	warn := func(warning *report.Explanation) { warnings = append(warnings, warning) }
 	pins := &pinning{session: w, task: t}
@@ -47,15 +46,18 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 			if t.place != nil {
 				u.OnWaiting, u.OnLoading = t.place.wait, t.place.load
 			}
-			u.Tool = func(name string) { result.Tool = name }
+			u.Tool = func(name string) { tool = name }
 			pins.attach(ctx, &u)
 			outcome, err = w.reviewed(t, call)(ctx, d, u)
 			return err
 		})
 	}))
-	result.Duration = e.Now().Sub(start)
-	result.Changes = outcome.changes
-	result.PlanText = outcome.text
+	result := report.UnitResult{
+		Unit: t.Unit.Name, Kind: t.Unit.Kind, Outcome: callOutcome(err, success), Reason: t.Reason,
+		UnitStatus: report.UnitStatus{State: report.Ready, Producers: t.Unit.Producers()},
+		TaskResult: report.TaskResult{Action: t.action, Duration: e.Now().Sub(start), Changes: outcome.changes, PlanText: outcome.text,
+			Tool: tool, Adoption: outcome.review.adoption, CheckOutput: outcome.review.checkOutput},
+	}
 	for _, warning := range slices.CompactFunc(warnings, (*report.Explanation).Equal) {
 		result.AddWarning(warning)
 	}
@@ -65,32 +67,53 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	for _, warning := range slices.Concat(outcome.explained, pins.warnings(err != nil)) {
 		result.AddWarning(warning)
 	}
-	result.Adoption = outcome.review.adoption
-	result.CheckOutput = outcome.review.checkOutput
-	result.GivenApproval = outcome.review.approval
-	result.NeededApproval = outcome.review.teardownCode
-	result.GuardedData = outcome.review.guardedData
-	if needed, ok := errors.AsType[*planreview.ApprovalError](err); ok {
-		result.NeededApproval = needed.Code
-		if t.journal != nil { // a plan records nothing
-			t.journal.AwaitsApproval(needed)
-			result.GuardedData, result.Stranded = needed.Data(), needed.Stranded
-		}
-	} else if result.GivenApproval != "" {
-		result.Approver = e.approver()
-	}
-	if errors.Is(err, planreview.ErrBlocked) {
-		result.Outcome = report.Blocked
+	result.Approval = w.approvalOf(t, outcome.review, err)
+	if needed, ok := errors.AsType[*planreview.ApprovalError](err); ok && t.journal != nil { // a plan records nothing
+		t.journal.AwaitsApproval(needed)
 	}
 	if err != nil {
-		result.FailWith(t.placed(err))
-		result.ToolErrAt = w.locate(ctx, t, result.Err)
-		result.Remedies = remedy.Of(err)
+		result.Failure = w.failureOf(ctx, t, err)
 	}
 	if unconfirmed, ok := errors.AsType[*planreview.UnconfirmedError](err); ok {
 		result = awaitingAnswer(result, unconfirmed, outcome.review.planFailure)
 	}
 	return report.MaskedResult(result, e.Masker.String)
+}
+
+// callOutcome returns the outcome of a driver call that has ended with an error, or with nil.
+func callOutcome(err error, success report.Outcome) report.Outcome {
+	switch {
+	case err == nil:
+		return success
+	case isUnconfirmed(err):
+		return report.Unconfirmed
+	case errors.Is(err, planreview.ErrBlocked):
+		return report.Blocked
+	}
+	return report.Failed
+}
+
+// approvalOf returns the approval that a reviewed driver call has used, or that its error asks for.
+func (w *Session) approvalOf(t Task, review reviewReport, err error) report.Approval {
+	a := report.Approval{GivenApproval: review.approval, NeededApproval: review.teardownCode, GuardedData: review.guardedData}
+	if needed, ok := errors.AsType[*planreview.ApprovalError](err); ok {
+		a.NeededApproval = needed.Code
+		if t.journal != nil { // it is nil for a plan
+			a.GuardedData, a.Stranded = needed.Data(), needed.Stranded
+		}
+	} else if a.GivenApproval != "" {
+		a.Approver = w.executor.approver()
+	}
+	return a
+}
+
+// failureOf describes the error of a driver call.
+func (w *Session) failureOf(ctx context.Context, t Task, err error) report.Failure {
+	placed := t.placed(err)
+	return report.Failure{
+		Err: placed.Error(), ErrAt: report.Problems(placed)[0].Position, ToolErrAt: w.locate(ctx, t, placed.Error()),
+		Remedies: remedy.Of(err), UnneededApproval: errors.Is(placed, report.ErrUnneededApproval),
+	}
 }
 
 // callDriver builds the driver.Unit of a task, with its checkout and secrets, and passes it to call. warn collects warnings.

@@ -53,9 +53,7 @@ func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result rep
 		return nil, e.lockFailure(ctx, t, err), false
 	}
 	if unsaved != nil {
-		result = notStarted(t, unsaved, false)
-		result.Outcome = report.Stuck
-		return nil, result, false
+		return nil, notStarted(t, report.Stuck, unsaved), false
 	}
 	return e.lockUnblocked(ctx, t)
 }
@@ -84,7 +82,7 @@ func (e *Executor) lockUnblocked(ctx context.Context, t Task) (unitLock *lock, r
 			return nil, result, false
 		}
 	}
-	return unitLock, notStarted(t, nil, false), true
+	return unitLock, notStarted(t, report.Waiting, nil), true
 }
 
 // recoveryReason returns why the Unit needs state recovery on this machine, under its own or an earlier name, or nil.
@@ -106,32 +104,32 @@ func (e *Executor) stillNeeded(ctx context.Context, t Task) (report.UnitResult, 
 	if err != nil {
 		return e.lockFailure(ctx, t, err), false
 	}
-	return notStarted(t, why, deployed), why == nil
+	if deployed {
+		return notStarted(t, report.Unchanged, why), false
+	}
+	return notStarted(t, report.Waiting, why), why == nil
 }
 
-// notStarted returns the result of a task whose driver has not run. The Unit waits, unless another run has deployed it.
-func notStarted(t Task, why reason.List, deployed bool) report.UnitResult {
-	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Outcome: report.Waiting,
-		Reason: why, Producers: t.Unit.Producers()}
-	if t.tearsDown() {
-		result.State = report.Wait
+// notStarted returns the result of a task whose driver has not run. The outcome Unchanged means that another run has deployed the Unit.
+func notStarted(t Task, outcome report.Outcome, why reason.List) report.UnitResult {
+	state := report.Ready
+	switch {
+	case outcome == report.Unchanged:
+		state = report.Clean
+	case t.tearsDown():
+		state = report.Wait
 	}
-	if deployed {
-		result.State = report.Clean
-		result.Outcome = report.Unchanged
-	}
-	return result
+	return report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, Outcome: outcome, Reason: why, State: state, Producers: t.Unit.Producers()}
 }
 
 // lockFailure returns the result for an error of lock. If another run holds the lease, the Unit waits. Otherwise it has failed.
 func (e *Executor) lockFailure(ctx context.Context, t Task, err error) report.UnitResult {
-	result := notStarted(t, nil, false)
 	if locked, ok := errors.AsType[*lease.LockedError](err); ok {
-		result.Reason = e.Leases.Reason(ctx, t.view.Scope, locked.Lease, t.Unit.Metadata.UID)
-		result.Outcome = e.Leases.Outcome(ctx, locked.Lease)
-		return result
+		why := e.Leases.Reason(ctx, t.view.Scope, locked.Lease, t.Unit.Metadata.UID)
+		return notStarted(t, e.Leases.Outcome(ctx, locked.Lease), why)
 	}
-	result.Fail(e.Masker.String(fmt.Sprintf("nothing was run: %s", err)))
+	result := notStarted(t, report.Failed, nil)
+	result.Err = e.Masker.String(fmt.Sprintf("nothing was run: %s", err))
 	return result
 }
 

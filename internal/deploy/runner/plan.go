@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -13,7 +12,7 @@ import (
 // plan runs the driver's Plan. A missing image, which would fail the apply, is only a warning here.
 func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
 	var plan driver.Plan
-	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
+	result := w.reportCall(ctx, t, report.Planned, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		u.Guessed = t.preview().Guessed
 		u.MadeUp = t.preview().MadeUp
 		u.Upstream = t.preview().Upstream
@@ -31,7 +30,6 @@ func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.P
 		}
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings, explained: explained}, err
 	})
-	result.Outcome = cmp.Or(result.Outcome, report.Planned)
 	return result, plan
 }
 
@@ -48,7 +46,6 @@ func (w *Session) planTeardown(ctx context.Context, t Task) report.UnitResult {
 		}
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	}
-	result, _ := w.reportTeardown(ctx, t, call) // the result has the error
-	result.Outcome = cmp.Or(result.Outcome, report.Planned)
+	result, _ := w.reportTeardown(ctx, t, report.Planned, call) // the result has the error
 	return result
 }

@@ -54,8 +54,7 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 		return result, false // another run has changed the Unit or its document, so the last result may no longer hold
 	}
 	if err != nil {
-		result.Fail(e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err)))
-		return result, true
+		return result.WithErrorText(e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err))), true
 	}
 	result.State = report.Clean
 	result.Receipt = published.Path

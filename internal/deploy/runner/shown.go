@@ -88,9 +88,8 @@ func (r *unitReview) planWhole(ctx context.Context, d driver.Driver) {
 	}
 }
 
-// awaitingAnswer returns the result of a Unit that was stopped for a question.
+// awaitingAnswer completes the result of an Unconfirmed Unit.
 func awaitingAnswer(result report.UnitResult, cause *planreview.UnconfirmedError, planFailure string) report.UnitResult {
-	result.Outcome = report.Unconfirmed
 	result.Action = ""
 	result.Err = planFailure
 	if len(cause.Beyond) > 0 {
@@ -101,8 +100,9 @@ func awaitingAnswer(result report.UnitResult, cause *planreview.UnconfirmedError
 
 // recordStop records the end of a task that was stopped for a question, if an earlier attempt of that task has made changes. Otherwise
 // the task leaves no record.
-func (t Task) recordStop(ctx context.Context, cause error, result *report.UnitResult) {
-	if t.journal.Begun() {
-		t.journal.Fail(ctx, cause, result)
+func (t Task) recordStop(ctx context.Context, cause error, result report.UnitResult) report.UnitResult {
+	if !t.journal.Begun() {
+		return result
 	}
+	return t.journal.Fail(ctx, cause, result)
 }

@@ -115,15 +115,12 @@ func (r StateRecovery) call(ctx context.Context, run func(context.Context, drive
 
 // result returns a failure for an error, and otherwise a success with a reason.
 func (r StateRecovery) result(err error, done reason.List) report.UnitResult {
-	result := report.UnitResult{Unit: r.task.Unit.Name, Kind: r.task.Unit.Kind, State: report.Ready}
+	u := r.task.Unit
 	if err != nil {
-		result.Fail(r.session.executor.Masker.String(err.Error()))
-		result.Remedies = remedy.Of(err)
-		return result
+		failure := report.Failure{Err: r.session.executor.Masker.String(err.Error()), Remedies: remedy.Of(err)}
+		return report.UnitResult{Unit: u.Name, Kind: u.Kind, Outcome: report.Failed, State: report.Ready, Failure: failure}
 	}
-	result.Outcome = report.Unchanged
-	result.Reason = done
-	return result
+	return report.UnitResult{Unit: u.Name, Kind: u.Kind, Outcome: report.Unchanged, Reason: done, State: report.Ready}
 }
 
 // refused returns a failure with other remedies than those of its error.
@@ -147,7 +144,7 @@ func (e *Executor) lockForOperator(ctx context.Context, t Task) (unitLock *lock,
 		return nil, e.lockFailure(ctx, t, err), false
 	}
 	if held.IsKept() {
-		return &lock{kept: held.EffectLease}, notStarted(t, nil, false), true
+		return &lock{kept: held.EffectLease}, notStarted(t, report.Waiting, nil), true
 	}
 	t.Reapply = true // a current Receipt is no reason to skip the command
 	return e.lockUnblocked(ctx, t)

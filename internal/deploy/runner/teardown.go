@@ -30,10 +30,9 @@ import (
 func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 	e := w.executor
 	s := w.scope
-	result := notStarted(t, nil, false)
+	result := notStarted(t, report.Waiting, nil)
 	if err := errors.Join(s.RequireLiveDesired(), t.Unit.CheckMark()); err != nil {
-		result.Fail(err.Error())
-		return result
+		return result.WithErrorText(err.Error())
 	}
 	if !e.Drivers.Destroys(t.Unit.Kind, t.Unit.Spec) && t.evidence == nil {
 		result.Reason = e.noTeardown(t)
@@ -50,47 +49,47 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 		var driverErr error
 		result, details, driverErr = w.destroy(ctx, t)
 		if result.Is(report.Unconfirmed) {
-			t.recordStop(ctx, driverErr, &result)
+			result = t.recordStop(ctx, driverErr, result)
 			e.unlockAfter(ctx, held, t, driverErr, &result)
 			return result
 		}
 		if result.Is(report.Failed) {
-			w.recordFailedTeardown(ctx, t, driverErr, &result)
+			result = w.recordFailedTeardown(ctx, t, driverErr, result)
 			e.unlockAfter(ctx, held, t, driverErr, &result)
 			return result
 		}
 	}
 	t.driverEnded()
-	result.Earlier.TornDown = true
-	finishCtx, cancel := pause.WithGracePeriod(ctx)
-	defer cancel()
-	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.GivenApproval)); err != nil {
-		result.Earlier.Destroyed, result.Changes = result.Changes, driver.Changes{}
-		result.Fail(e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err)))
-	} else {
-		result.State = ""
-		result.Outcome = report.Destroyed
-		result.Reason = reason.Deleted.List()
-	}
+	result = e.recordDeletion(ctx, t, details, result)
 	e.unlockAfter(ctx, held, t, nil, &result)
 	return result
 }
 
-// recordFailedTeardown records the failure of a teardown and adds the remedies to result. If the driver does not support the
-// teardown or has postponed it, nothing is recorded and the Unit waits.
-func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr error, result *report.UnitResult) {
-	switch {
-	case errors.Is(driverErr, driver.ErrUnsupported):
-		result.Outcome = report.Waiting
-		result.Reason = w.executor.noTeardown(t)
-		result.Err = ""
-	case errors.Is(driverErr, driver.ErrPostponed):
-		result.Outcome = report.Waiting
-		result.Reason = reason.Text(result.Err)
-		result.Err = ""
-	default:
-		t.journal.Fail(ctx, driverErr, result)
+// recordDeletion finishes the deletion of a Unit that is torn down, and returns its final result.
+func (e *Executor) recordDeletion(ctx context.Context, t Task, details *document.Node, result report.UnitResult) report.UnitResult {
+	ctx, cancel := pause.WithGracePeriod(ctx)
+	defer cancel()
+	result.Earlier.TornDown = true
+	if err := e.finishTeardown(ctx, t, e.withApproval(details, result.GivenApproval)); err != nil {
+		result.Earlier.Destroyed, result.Changes = result.Changes, driver.Changes{}
+		return result.WithErrorText(e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err)))
 	}
+	result.State = ""
+	return result.WithOutcome(report.Destroyed, reason.Deleted.List())
+}
+
+// recordFailedTeardown records the failure of a teardown and returns its result with the remedies. If the driver does not support the
+// teardown or has postponed it, nothing is recorded and the Unit waits.
+func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr error, result report.UnitResult) report.UnitResult {
+	switch message := result.Err; {
+	case errors.Is(driverErr, driver.ErrUnsupported):
+		result.Err = ""
+		return result.WithOutcome(report.Waiting, w.executor.noTeardown(t))
+	case errors.Is(driverErr, driver.ErrPostponed):
+		result.Err = ""
+		return result.WithOutcome(report.Waiting, reason.Text(message))
+	}
+	result = t.journal.Fail(ctx, driverErr, result)
 	if result.Outcome == report.Failed && ctx.Err() == nil && !needsStateRecovery(driverErr) {
 		result.Err += "\n" + t.teardownAdvice()
 		if !t.Unit.DeliveredExternally() {
@@ -99,11 +98,12 @@ func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr er
 		result.Remedies = append(result.Remedies, t.remedy(remedy.ConfirmTeardown))
 		result.IgnoresFixes = t.ignoresFixes()
 	}
+	return result
 }
 
 // destroy runs the driver's teardown.
 func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult, details *document.Node, failure error) {
-	result, failure = w.reportTeardown(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
+	call := func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		destroyer, ok := d.(driver.Destroyer)
 		if !ok {
 			return callReport{}, driver.ErrUnsupported
@@ -115,7 +115,8 @@ func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult
 			return callReport{}, err
 		}
 		return callReport{changes: t.journal.Announced()}, nil
-	})
+	}
+	result, failure = w.reportTeardown(ctx, t, report.Destroyed, call)
 	return result, details, failure
 }
 

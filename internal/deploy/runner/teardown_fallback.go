@@ -21,11 +21,12 @@ import (
 
 // reportTeardown is reportCall for a teardown or its plan. After a failure, it tries the other versions of the Unit. It also returns the
 // error of the last call.
-func (w *Session) reportTeardown(ctx context.Context, t Task, call driverCall) (result report.UnitResult, failure error) {
+func (w *Session) reportTeardown(ctx context.Context, t Task, success report.Outcome,
+	call driverCall) (result report.UnitResult, failure error) {
 	mayHavePlanned := false
 	try := func(t Task) {
 		failure = nil
-		result = w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (outcome callReport, _ error) {
+		result = w.reportCall(ctx, t, success, func(ctx context.Context, d driver.Driver, u driver.Unit) (outcome callReport, _ error) {
 			outcome, failure = call(ctx, d, u)
 			mayHavePlanned = mayHavePlanned || !errors.Is(failure, driver.ErrUninitialized)
 			return outcome, failure

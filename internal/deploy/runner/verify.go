@@ -16,7 +16,7 @@ import (
 // verify asks the driver whether the live infrastructure matches the Unit.
 func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 	var drift driver.Drift
-	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
+	result := w.reportCall(ctx, t, report.Verified, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		verifier, ok := d.(driver.Verifier)
 		if !ok {
 			return callReport{}, fmt.Errorf("verify: %w", driver.ErrUnsupported)
@@ -27,29 +27,24 @@ func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 	result.Delivery.Observed = t.Unit.DeliveredExternally()
 	changed, text := changedOutputs(t.receipt, drift.Outputs)
 	switch {
-	case result.Outcome != "": // the call failed
+	case !result.Is(report.Verified): // the call failed
+		return result
 	case len(changed) > 0 && !drift.Drifted:
-		result.Outcome = report.Drifted
 		result.Changes = driver.Changes{Outputs: len(changed), OutputNames: changed}
 		result.PlanText = text
 		for line := range strings.Lines(text) {
 			w.executor.Emit(report.Notef(report.LabelOutput, "%s", strings.TrimRight(line, "\n")).AsRoutine())
 		}
-		result.Reason = reason.OutputsOutdated.Naming(changed...)
+		return result.WithOutcome(report.Drifted, reason.OutputsOutdated.Naming(changed...))
 	case drift.Drifted:
-		result.Outcome = report.Drifted
-		result.Reason = reason.Drifted.With(result.Changes.String())
 		if warning := planreview.CallerWarning(drift.CallerValues); warning != nil {
 			result.AddWarning(warning)
 		}
+		return result.WithOutcome(report.Drifted, reason.Drifted.With(result.Changes.String()))
 	case drift.Unchecked != "":
-		result.Outcome = report.Waiting
-		result.Reason = reason.Unverified.With(drift.Unchecked)
-	default: // the plan may still list reads, which are not drift
-		result.Outcome = report.Verified
-		result.Changes = driver.Changes{}
-		result.PlanText = ""
+		return result.WithOutcome(report.Waiting, reason.Unverified.With(drift.Unchecked))
 	}
+	result.Changes, result.PlanText = driver.Changes{}, "" // the plan may still list reads, which are not drift
 	return result
 }
 

@@ -168,8 +168,7 @@ func (p *publication) reportLocked() {
 		switch lock := p.locked[name]; {
 		case p.applier.log.locks[name], lock.Outcome == report.Waiting: // a converge logs its waiting Units at the end
 		case lock.Pruning != nil:
-			result := report.UnitResult{Unit: name}
-			lock.Pruning.Block(&result)
+			result := lock.Pruning.Block(report.UnitResult{Unit: name})
 			p.op.Report.Emit(report.UnitFinished{Result: result})
 		case lock.Dependency != "":
 			p.op.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency).AsWarning())

@@ -28,8 +28,7 @@ func MarkPlanned(results []report.UnitResult, after *observed.State, units []rep
 	for _, u := range units {
 		changes[u.Unit] = u
 	}
-	for i := range results {
-		r := &results[i]
+	for i, r := range results {
 		u, changed := changes[r.Unit]
 		if !changed || u.Change == report.ChangeWaits || r.Is(report.Failed) {
 			continue
@@ -37,8 +36,7 @@ func MarkPlanned(results []report.UnitResult, after *observed.State, units []rep
 		if waitsForValue := after.Blocks[r.Unit] != "" && after.Unit(r.Unit).Metadata.Deletion == nil; waitsForValue {
 			continue
 		}
-		r.Outcome = report.Planned
-		r.Reason = wouldBe(u)
+		results[i] = r.WithOutcome(report.Planned, wouldBe(u))
 	}
 }
 

@@ -57,27 +57,31 @@ func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]repor
 	for _, stack := range a.Documents().Stacks {
 		stackFiles[stack.Name] = stack.File
 	}
-	for i := range out {
-		d, ok := c.Decision(out[i].Unit)
-		if !ok {
-			continue
-		}
-		out[i].Position = position(d)
-		out[i].Document = cmp.Or(stackFiles[resource.StackOf(out[i].Unit)], out[i].Position.File)
-		if d.Declaration != nil && out[i].Kind == "" {
-			out[i].Kind = d.Declaration.Kind()
-		}
-		if leavesWaiting(d) {
-			out[i].Reason = waitReason(d)
-		}
-		if d.Err != nil {
-			out[i].FailWith(d.Err)
-		}
-		if len(out[i].Producers) == 0 && d.Declaration != nil && d.Declaration.Unit != nil {
-			out[i].Producers = slices.Clone(a.Documents().Producers[out[i].Unit])
+	for i, r := range out {
+		if d, ok := c.Decision(r.Unit); ok {
+			out[i] = a.withDecision(r, d, stackFiles[resource.StackOf(r.Unit)])
 		}
 	}
 	return out, nil
+}
+
+// withDecision adds the candidate's decision to the stored state of a Unit. stackFile is the file of its Stack, or "".
+func (a *Applier) withDecision(r report.UnitResult, d desired.Decision, stackFile string) report.UnitResult {
+	r.Position = position(d)
+	r.Document = cmp.Or(stackFile, r.Position.File)
+	if d.Declaration != nil && r.Kind == "" {
+		r.Kind = d.Declaration.Kind()
+	}
+	if isAuthored := d.Declaration != nil && d.Declaration.Unit != nil; isAuthored && len(r.Producers) == 0 {
+		r.Producers = slices.Clone(a.Documents().Producers[r.Unit])
+	}
+	if leavesWaiting(d) {
+		r.Reason = waitReason(d)
+	}
+	if d.Err != nil {
+		return r.WithError(d.Err)
+	}
+	return r
 }
 
 // position returns the place in a Unit's authored file that a report points to: its first reference without a value, or else

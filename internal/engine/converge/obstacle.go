@@ -24,46 +24,48 @@ type idleUnit struct {
 	removedProducer, heldProducer, leasedProducer, waitingProducer, waitingDependency string
 }
 
-// describe adds to the Unit's result why it did not run. If several causes apply, the first counts. Without one, the Unit had nothing to
-// do, or its status explains it.
-func (u idleUnit) describe(r *report.UnitResult) {
+// describe returns the result of the Unit's status with the cause for which it did not run. If several causes apply, the first counts.
+// Without one, the Unit had nothing to do, or its status explains it.
+func (u idleUnit) describe(r report.UnitResult) report.UnitResult {
 	switch {
 	case u.state == report.Invalid:
 	case u.proposed:
-		r.Outcome = report.Waiting // MarkProposed has set the reason
+		return r.WithOutcome(report.Waiting, r.Reason) // MarkProposed has set the reason
 	case u.lock.Outcome == report.Waiting:
-		r.Outcome, r.Reason = report.Waiting, u.lock.Reason
+		return r.WithOutcome(report.Waiting, u.lock.Reason)
 	case u.lock.Reason != nil:
-		r.Outcome, r.Reason = u.lock.Outcome, reason.ChangeLocked.Introducing(u.lock.Reason)
+		return r.WithOutcome(u.lock.Outcome, reason.ChangeLocked.Introducing(u.lock.Reason))
 	case u.deletion != nil:
-		u.describeDeletion(r)
+		return u.describeDeletion(r)
 	case u.planBlocked:
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerBlocked.About(u.stoppedProducer)
+		return r.WithOutcome(report.Waiting, reason.ProducerBlocked.About(u.stoppedProducer))
 	case u.planUnconfirmed:
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerUnconfirmed.About(u.stoppedProducer)
+		return r.WithOutcome(report.Waiting, reason.ProducerUnconfirmed.About(u.stoppedProducer))
 	case u.stoppedProducer != "":
-		r.Outcome, r.Reason = report.Skipped, reason.ProducerFailed.About(u.stoppedProducer)
+		return r.WithOutcome(report.Skipped, reason.ProducerFailed.About(u.stoppedProducer))
 	case u.removedProducer != "":
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerRemoved.About(u.removedProducer)
+		return r.WithOutcome(report.Waiting, reason.ProducerRemoved.About(u.removedProducer))
 	case u.heldProducer != "":
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerHeld.About(u.heldProducer)
+		return r.WithOutcome(report.Waiting, reason.ProducerHeld.About(u.heldProducer))
 	case u.leasedProducer != "":
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerLeased.About(u.leasedProducer)
+		return r.WithOutcome(report.Waiting, reason.ProducerLeased.About(u.leasedProducer))
 	case u.waitingDependency != "":
-		r.Outcome, r.Reason = report.Waiting, reason.DependencyWaits.About(u.waitingDependency)
+		return r.WithOutcome(report.Waiting, reason.DependencyWaits.About(u.waitingDependency))
 	case u.waitingProducer != "":
-		r.Outcome, r.Reason = report.Waiting, reason.ProducerWaits.About(u.waitingProducer)
+		return r.WithOutcome(report.Waiting, reason.ProducerWaits.About(u.waitingProducer))
 	case u.state == report.Ready:
-		r.Outcome, r.Reason = report.Skipped, reason.RunEnded.List()
+		return r.WithOutcome(report.Skipped, reason.RunEnded.List())
 	}
+	return r
 }
 
 // describeDeletion adds what the teardown of a marked Unit waits for, and its plan if that needs an approval.
-func (u idleUnit) describeDeletion(r *report.UnitResult) {
+func (u idleUnit) describeDeletion(r report.UnitResult) report.UnitResult {
 	r.Reason = u.deletion
 	if u.preview.NeededApproval != "" {
 		r.NeededApproval = u.preview.NeededApproval
 		r.Changes = u.preview.Changes
 		r.PlanText = u.preview.PlanText
 	}
+	return r
 }

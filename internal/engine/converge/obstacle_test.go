@@ -34,8 +34,7 @@ func TestCauseOfAnIdleUnit(t *testing.T) {
 		{func() { u.state = report.Invalid }, "", ""},
 	} {
 		tt.add()
-		var r report.UnitResult
-		u.describe(&r)
+		r := u.describe(report.UnitResult{})
 		if r.Outcome != tt.outcome || r.Reason.String() != tt.reason {
 			t.Errorf("%+v: want %q and %q, got %q and %q", u, tt.outcome, tt.reason, r.Outcome, r.Reason)
 		}

@@ -35,11 +35,11 @@ func withEarlierChanges(last, next report.UnitResult) report.UnitResult {
 // asOneApply merges a task that has made changes into a later one that has succeeded.
 func asOneApply(first, second report.UnitResult) report.UnitResult {
 	both := combine(first, second)
-	if both.Is(report.Unchanged) {
-		both.Outcome = report.Applied
-	}
 	if !second.Changes.Any() {
 		both.Changes = first.Changes
+	}
+	if both.Is(report.Unchanged) {
+		return both.WithOutcome(report.Applied, both.Reason)
 	}
 	return both
 }

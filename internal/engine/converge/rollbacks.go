@@ -1,7 +1,6 @@
 package converge
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
@@ -51,22 +50,14 @@ func needsDriver(state *observed.State, name string) bool {
 	return !deployed
 }
 
-// failStuckRollbacks fails the Units of Request.Restored that are not deployed because a producer failed or was blocked in an earlier run.
-// Such a wait does not end by itself, and the bad release stays live.
-func (res result) failStuckRollbacks(units []report.UnitResult) {
-	if res.view.Gated() {
-		return
+// rollbackBlocker returns the producer that keeps a Unit of Request.Restored from being deployed, because it failed or was blocked in an
+// earlier run. Such a wait does not end by itself, and the bad release stays live. It returns "" if there is none.
+func (res result) rollbackBlocker(r report.UnitResult) string {
+	waitsForRollback := r.Is(report.Waiting) && slices.Contains(res.source.request.Restored, r.Unit)
+	if !waitsForRollback || res.view.Gated() || !needsDriver(res.view.State, r.Unit) {
+		return ""
 	}
-	for i := range units {
-		r := &units[i]
-		if !r.Is(report.Waiting) || !slices.Contains(res.source.request.Restored, r.Unit) || !needsDriver(res.view.State, r.Unit) {
-			continue
-		}
-		if producer := res.failedEarlier(r.Unit); producer != "" {
-			r.Outcome = report.Failed
-			r.Err = fmt.Sprintf("its rollback is not deployed, because %s has failed or is blocked; deploy %[1]s and converge, or roll it back too", producer)
-		}
-	}
+	return res.failedEarlier(r.Unit)
 }
 
 // failedEarlier returns a producer that a Unit waits for, directly or through other waiting Units, and that an earlier run could not

@@ -64,8 +64,8 @@ func (l *ledger) frozen(name string, status observed.Status) bool {
 	return status.Condition == observed.Ready && l.restrained[name] == startpolicy.Frozen
 }
 
-// explainStartVerdict adds the verdict on a Unit to its result. For a failure, it adds that of the next push or schedule.
-func (res result) explainStartVerdict(ctx context.Context, r *report.UnitResult) {
+// withStartAdvice adds to a result what follows from the verdict on its Unit: how to retry or delete it, or that a hold stops its repair.
+func (res result) withStartAdvice(ctx context.Context, r report.UnitResult) report.UnitResult {
 	//exhaustive:enforce
 	switch res.ledger.restrained[r.Unit] {
 	case startpolicy.Start:
@@ -73,21 +73,14 @@ func (res result) explainStartVerdict(ctx context.Context, r *report.UnitResult)
 			r.Retry = res.nextRetry(ctx, r.Unit)
 		}
 	case startpolicy.Removed:
-		r.Outcome, r.Reason = report.Unchanged, reason.DocumentRemoved.List()
 		r.DeleteWith = res.source.startRules.Deletion(ctx, r.Unit)
 	case startpolicy.Failed:
 		r.Retry = res.requestedRetry(ctx, r.Unit)
-		if !r.Is(report.Failed) { // the error of its next document is more useful
-			r.Reason = reason.FailedEarlier.List()
-			r.Fail(r.Reason.String())
-		}
 	case startpolicy.Held:
 		r.Reason = r.Reason.And(reason.RepairHeld.List())
 	case startpolicy.Frozen:
-		if !r.Is(report.Failed) { // the error of its next document is more useful
-			r.Outcome, r.Reason = report.Unchanged, reason.ChangeHeld.List()
-		}
 	}
+	return r
 }
 
 // verdictOn returns the result of a run that has not failed as a whole. The Units that a manual hold stops, and their consumers, make

@@ -109,11 +109,8 @@ func remaining(converged report.Run, checked map[string]report.UnitResult) repor
 	for _, u := range converged.Units {
 		switch drifted := checked[u.Unit]; {
 		case u.Is(report.Blocked) && u.Losses() > 0:
-			u.Outcome = report.Drifted
-			u.Action = report.Verify
-			u.Err = ""
-			u.Reason = reason.RepairDestructive.List()
-			checked[u.Unit] = u
+			u.Action, u.Err = report.Verify, ""
+			checked[u.Unit] = u.WithOutcome(report.Drifted, reason.RepairDestructive.List())
 		case u.Reason.Has(reason.RepairHeld):
 			drifted.Reason = drifted.Reason.And(reason.RepairHeld.List())
 			checked[u.Unit] = drifted

@@ -95,9 +95,9 @@ func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Pla
 // reportCarried gives the carried Units the outcome that they will have in the converge, and logs them.
 func (s *summary) reportCarried(results []report.UnitResult) {
 	var names []string
-	for i := range results {
-		if r := &results[i]; s.known.carried(r.Unit) && !r.Is(report.Unchanged) { // an unchanged Unit has lost its plan
-			r.Outcome, r.Reason = report.Restamped, reason.ResultWillBeCarried.List()
+	for i, r := range results {
+		if s.known.carried(r.Unit) && !r.Is(report.Unchanged) { // an unchanged Unit has lost its plan
+			results[i] = r.WithOutcome(report.Restamped, reason.ResultWillBeCarried.List())
 			names = append(names, r.Unit)
 		}
 	}

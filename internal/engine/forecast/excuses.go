@@ -40,16 +40,13 @@ func (k *knowledge) changingStates(name string) (reads []*expression.Unavailable
 	return reads
 }
 
-// excuse reports a Unit whose failure is excused as not planned.
-func (s *summary) excuse(r *report.UnitResult) {
-	f := r.Forecast
-	if r.Outcome != report.Failed || f.Certainty == report.Deferred || !s.known.excuses(r.Unit) {
-		return
-	}
-	if len(f.Awaited) == 0 {
-		f.Awaited = s.known.awaited(s.known.changingStates(r.Unit))
-	}
-	r.Outcome = report.Waiting
+// deferred returns the result of a Unit whose failure is excused, with the values that its plan lacks.
+func (k *knowledge) deferred(r report.UnitResult) report.UnitResult {
+	f := *r.Forecast
 	f.Certainty = report.Deferred
-	r.Reason = waitsOn(f.Awaited).And(reason.FailsWithUnknownValues.List())
+	if len(f.Awaited) == 0 {
+		f.Awaited = k.awaited(k.changingStates(r.Unit))
+	}
+	r.Forecast, r.Reason = &f, waitsOn(f.Awaited).And(reason.FailsWithUnknownValues.List())
+	return r
 }

@@ -50,14 +50,30 @@ func lacksParts(last *document.Node, parts []string) bool {
 	})
 }
 
-// judgeDraft fails a waiting Unit that cannot be rendered with assumed values. It only warns if the real values may end that.
-func (k *knowledge) judgeDraft(r *report.UnitResult, d *desired.Decision) {
-	u := driver.Unit{Spec: d.Draft}
-	u.Guessed, u.MadeUp = k.guessedValues(r.Unit)
-	if judge, ok := k.drivers[d.Declaration.Kind()].(driver.RenderingJudge); ok && judge.MayRenderLater(u, d.DraftErr) {
+// withBuildError fails a Unit whose new document cannot be built, even if the published one could be planned, or that cannot be rendered
+// with assumed values. It only warns if the real values may end the latter.
+func (k *knowledge) withBuildError(r report.UnitResult) report.UnitResult {
+	d := k.decision(r.Unit)
+	if d == nil {
+		return r
+	}
+	if d.DraftErr != nil {
+		if !k.mayRenderLater(d) {
+			return r.WithError(d.DraftErr)
+		}
 		r.AddWarning(report.Explain("the manifests were not checked, because they cannot be rendered without values that are known only after an apply").
 			Quoting(d.DraftErr.Error()))
-		return
 	}
-	r.FailWith(d.DraftErr)
+	if d.Err != nil {
+		return r.WithError(d.Err)
+	}
+	return r
+}
+
+// mayRenderLater reports whether the real values of a waiting Unit may end the error of its draft.
+func (k *knowledge) mayRenderLater(d *desired.Decision) bool {
+	u := driver.Unit{Spec: d.Draft}
+	u.Guessed, u.MadeUp = k.guessedValues(d.Unit)
+	judge, ok := k.drivers[d.Declaration.Kind()].(driver.RenderingJudge)
+	return ok && judge.MayRenderLater(u, d.DraftErr)
 }

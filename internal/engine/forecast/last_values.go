@@ -30,23 +30,20 @@ func (k *knowledge) hasFinalError(name string, seen map[string]bool) bool {
 	return plan.result.Is(report.Failed) && !k.excuses(name)
 }
 
-// reportAbsentValues fails a Unit whose value is ruled out. It warns if a dryFallback hides that the producer's plan lacks the value; the
-// reason of any other reference says so.
-func (k *knowledge) reportAbsentValues(r *report.UnitResult) {
-	if err := k.absentValue(r.Unit); err != nil {
-		r.FailWith(err)
-		return
-	}
-	d := k.decision(r.Unit)
+// hiddenAbsences returns a warning for each dryFallback of a Unit which hides that the producer's plan lacks the value. The reason of any
+// other reference says so.
+func (k *knowledge) hiddenAbsences(name string) (warnings []*report.Explanation) {
+	d := k.decision(name)
 	if d == nil {
-		return
+		return nil
 	}
 	for _, ref := range d.Fallbacks {
 		if expression.LacksPlanned(k.predictions[ref.Unit].result, ref.Pointer) {
-			r.AddWarning(report.Explain("the plan of `%s` lacks `%s`, so the deployment fails unless that value appears", ref.Unit, ref.Pointer).
-				Advising("check the reference for a misspelt key"))
+			e := report.Explain("the plan of `%s` lacks `%s`, so the deployment fails unless that value appears", ref.Unit, ref.Pointer)
+			warnings = append(warnings, e.Advising("check the reference for a misspelt key"))
 		}
 	}
+	return warnings
 }
 
 // absentValue returns an error if a Unit reads a value that the plan of its producer rules out. Its deployment would fail with that

@@ -12,7 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/startpolicy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // Results returns the result of each selected Unit, and logs the values that are missing.
@@ -126,16 +128,8 @@ func (p *planning) results(ctx context.Context, isAuthored func(unit string) boo
 		_, covered := slices.BinarySearch(scope, r.Unit)
 		return !covered
 	})
-	for i := range results {
-		r := &results[i]
-		certainty := s.addPlan(r)
-		p.completePayload(ctx, r, certainty == report.DocumentOnly)
-		s.complete(ctx, r, certainty)
-		s.completeSecrets(r)
-		s.excuse(r)
-		p.known.reportAbsentValues(r)
-		s.warnOfUntestedBuild(r)
-		p.explainStartVerdict(ctx, r)
+	for i, status := range results {
+		results[i] = p.unitResult(ctx, s, status)
 	}
 	if isAuthored != nil {
 		undeclared.MarkUnauthored(results, p.known.next, p.scope.Environment, isAuthored)
@@ -143,6 +137,47 @@ func (p *planning) results(ctx context.Context, isAuthored func(unit string) boo
 	}
 	p.warnOfIgnoredEdits(ctx, results)
 	return results, nil
+}
+
+// unitResult combines the status of a Unit with its plan, the errors of its document and the certainty of its values.
+func (p *planning) unitResult(ctx context.Context, s *summary, status report.UnitResult) report.UnitResult {
+	r, certainty := s.withPlan(status)
+	r = p.judgePruning(ctx, r)
+	r, differs := p.withPayload(ctx, r, certainty == report.DocumentOnly)
+	if differs {
+		p.reportPayload(r)
+	}
+	r = s.withDestroyPlan(s.known.withBuildError(r))
+	s.complete(ctx, &r, certainty)
+	s.completeSecrets(&r)
+	r = p.decide(ctx, r)
+	s.warnOfUntestedBuild(&r)
+	return r
+}
+
+// decide returns a Unit's result with its final outcome. If several rules apply, the first counts.
+func (p *planning) decide(ctx context.Context, r report.UnitResult) report.UnitResult {
+	excused := r.Outcome == report.Failed && r.Forecast.Certainty != report.Deferred && p.known.excuses(r.Unit)
+	if excused {
+		r = p.known.deferred(r)
+	}
+	removed := p.verdict(ctx, r.Unit) == startpolicy.Removed // the converge does not start it
+	if removed {
+		r.Reason = reason.DocumentRemoved.List()
+	}
+	if err := p.known.absentValue(r.Unit); err != nil {
+		return r.WithError(err)
+	}
+	for _, warning := range p.known.hiddenAbsences(r.Unit) {
+		r.AddWarning(warning)
+	}
+	switch {
+	case removed && (excused || r.Is(report.Waiting)):
+		return r.WithOutcome(report.Unchanged, r.Reason)
+	case excused:
+		return r.WithOutcome(report.Waiting, r.Reason)
+	}
+	return r
 }
 
 // redactChanged makes the run redact the secret outputs of the changed Units and their producers. The diff of a document

@@ -9,54 +9,60 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// completePayload adds the diff of a Unit's payload, its rendered files such as Kubernetes manifests, to its result. It does
+// withPayload adds the diff of a Unit's payload, its rendered files such as Kubernetes manifests, to its result. It does
 // so only if no driver planned the Unit: another controller such as Argo CD delivers it, or documentsOnly is set because the
-// plan may run no driver. A Unit whose manifests need an approval gets that warning in any case.
-func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, documentsOnly bool) {
-	p.warnOfPruning(ctx, r)
+// plan may run no driver. differs reports that there is such a diff.
+func (p *planning) withPayload(ctx context.Context, r report.UnitResult, documentsOnly bool) (_ report.UnitResult, differs bool) {
 	status, err := p.known.next.Status(r.Unit)
 	if err != nil || p.known.next.Unit(r.Unit) == nil {
-		return // the Unit's own result reports an invalid status
+		return r, false // the Unit's own result reports an invalid status
 	}
 	if status.Condition != observed.Materialized && !documentsOnly {
-		return
+		return r, false
 	}
 	t, err := p.newTask(ctx, r.Unit)
 	if err != nil {
-		return // the document diff is still shown
+		return r, false // the document diff is still shown
 	}
 	plan, err := p.session.Compare(ctx, t)
 	r.AddToolWarnings(plan.Warnings)
 	if err != nil || !plan.Changes.Any() { // the document diff is still shown
-		return
+		return r, false
 	}
-	op := p.op
 	r.Changes = plan.Changes
-	r.PlanText = op.Runner.Masker.String(plan.Text)
-	if !documentsOnly {
-		r.Outcome, r.Action, r.Reason = report.Planned, report.Plan, reason.PublishedForDelivery.List()
+	r.PlanText = p.op.Runner.Masker.String(plan.Text)
+	if documentsOnly {
+		return r, true
 	}
-	op.Report.Emit(report.UnitStarted{Unit: r.Unit, Kind: r.Kind, Action: report.Plan, Reason: r.Reason})
-	for line := range strings.Lines(r.PlanText) {
-		op.Report.Emit(report.UnitOutput{Unit: r.Unit, Line: strings.TrimSuffix(line, "\n")})
-	}
-	op.Report.Emit(report.UnitFinished{Result: *r, Previewed: p.shown != nil})
+	r.Action = report.Plan
+	return r.WithOutcome(report.Planned, reason.PublishedForDelivery.List()), true
 }
 
-// warnOfPruning adds the approval code that the publication of a Unit's manifests will need. If they cannot be compared, the Unit fails,
+// reportPayload logs the diff of a payload as if a driver had planned it.
+func (p *planning) reportPayload(r report.UnitResult) {
+	log := p.op.Report
+	log.Emit(report.UnitStarted{Unit: r.Unit, Kind: r.Kind, Action: report.Plan, Reason: r.Reason})
+	for line := range strings.Lines(r.PlanText) {
+		log.Emit(report.UnitOutput{Unit: r.Unit, Line: strings.TrimSuffix(line, "\n")})
+	}
+	log.Emit(report.UnitFinished{Result: r, Previewed: p.shown != nil})
+}
+
+// judgePruning adds the approval code that the publication of a Unit's manifests will need. If they cannot be compared, the Unit fails,
 // as its publication would.
-func (p *planning) warnOfPruning(ctx context.Context, r *report.UnitResult) {
+func (p *planning) judgePruning(ctx context.Context, r report.UnitResult) report.UnitResult {
 	if p.view.Gated() {
-		return
+		return r
 	}
 	pruning, err := p.op.Runner.Pruning(ctx, p.view, p.known.next, r.Unit)
 	switch {
 	case err != nil:
-		r.FailWith(err)
+		return r.WithError(err)
 	case pruning != nil:
-		pruning.Warn(r)
+		pruning.Warn(&r)
 		if p.promotion != nil {
 			p.session.ForeseePruning(pruning)
 		}
 	}
+	return r
 }

@@ -34,31 +34,24 @@ type summary struct {
 	changedLine func(ctx context.Context, before, now string, u *resource.Unit) releasenotes.SourceChange
 }
 
-// addPlan copies a Unit's plan, if it has one, into its result. It returns the plan's own certainty, which complete
-// may lower because of the Unit's inputs.
-func (s *summary) addPlan(r *report.UnitResult) report.Certainty {
-	plan := s.known.plans[r.Unit]
+// withPlan returns a Unit's plan with the Unit's status, or only that status if it has no plan. It also returns the plan's own certainty,
+// which complete may lower because of the Unit's inputs.
+func (s *summary) withPlan(status report.UnitResult) (report.UnitResult, report.Certainty) {
+	plan := s.known.plans[status.Unit]
 	if plan == nil {
-		return report.Exact
+		return status, report.Exact
 	}
-	known := *r
-	*r = plan.result
-	r.State = known.State
-	r.Receipt = known.Receipt
-	r.ReceiptRevision = known.ReceiptRevision
-	r.Position = known.Position
-	r.Document = known.Document
-	r.Producers = known.Producers
-	r.Template = known.Template
-	r.SourceDir = known.SourceDir
+	r := plan.result
+	r.UnitStatus = status.UnitStatus
+	r.Receipt, r.ReceiptRevision = status.Receipt, status.ReceiptRevision
 	if r.Forecast == nil {
-		return report.Exact
+		return r, report.Exact
 	}
-	return r.Forecast.Certainty
+	return r, r.Forecast.Certainty
 }
 
 // complete sets r.Forecast: the diff of the Unit's document, the values that it waits for and the certainty of its plan. It
-// starts from the certainty that addPlan returned, and lowers it if inputs were missing, assumed or only planned.
+// starts from the certainty that withPlan returned, and lowers it if inputs were missing, assumed or only planned.
 func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty report.Certainty) {
 	f := &report.Forecast{Certainty: certainty}
 	r.Forecast = f
@@ -66,19 +59,12 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	u := s.known.next.Unit(r.Unit)
 	f.Teardown = u != nil && u.Metadata.Deletion != nil // marked by this candidate or by an earlier one
 	d := s.known.decision(r.Unit)
-	if d != nil && d.Err != nil { // the new document cannot be built, even if the published one could be planned
-		r.FailWith(d.Err)
-	}
-	if d != nil && d.DraftErr != nil {
-		s.known.judgeDraft(r, d)
-	}
 	if f.Teardown {
 		current := s.known.current(r.Unit)
 		f.AlreadyMarked = current != nil && current.Metadata.Deletion != nil
 		f.Remade = d != nil && d.Declaration != nil
 		f.Retention = s.known.drivers.Retention(u.Kind, u.Spec)
 		r.Reason = s.teardownReason(r.Unit, d).And(reason.Text(f.Retention))
-		s.addDestroyPlan(r)
 	}
 	if s.unverified && r.Is(report.Waiting) {
 		f.Certainty = report.Deferred
@@ -131,11 +117,12 @@ func (k *knowledge) onlyOrders(consumer string, ref *expression.Reference) bool 
 	return readsPath && isExact(ref.Unit) && isExact(consumer)
 }
 
-// addDestroyPlan copies the destroy plan of a marked Unit, if it has one, into its result.
-func (s *summary) addDestroyPlan(r *report.UnitResult) {
-	plan, ok := s.teardowns[r.Unit]
-	if !ok {
-		return
+// withDestroyPlan adds the destroy plan of a marked Unit, if it has one, to its result. The Unit fails if that plan has failed.
+func (s *summary) withDestroyPlan(r report.UnitResult) report.UnitResult {
+	u := s.known.next.Unit(r.Unit)
+	plan, planned := s.teardowns[r.Unit]
+	if isMarked := u != nil && u.Metadata.Deletion != nil; !isMarked || !planned {
+		return r
 	}
 	r.Changes = plan.Changes
 	r.PlanText = plan.PlanText
@@ -143,11 +130,12 @@ func (s *summary) addDestroyPlan(r *report.UnitResult) {
 	r.Tool = plan.Tool
 	r.CheckOutput = plan.CheckOutput
 	r.NeededApproval, r.GuardedData = plan.NeededApproval, plan.GuardedData
-	if plan.Is(report.Failed) {
-		r.Outcome = plan.Outcome
-		r.Action = plan.Action
-		r.Err, r.ErrAt, r.ToolErrAt = plan.Err, plan.ErrAt, plan.ToolErrAt
+	if !plan.Is(report.Failed) {
+		return r
 	}
+	r.Action = plan.Action
+	r.Err, r.ErrAt, r.ToolErrAt = plan.Err, plan.ErrAt, plan.ToolErrAt
+	return r.WithOutcome(plan.Outcome, r.Reason)
 }
 
 // readsPlannedOutputs reports whether a Unit has a producer, in any environment, whose outputs come from a plan.

@@ -24,6 +24,7 @@ func TestRefusedDocumentOverridesThePlanOfItsUnit(t *testing.T) {
 		candidate := &desired.Candidate{Decisions: []desired.Decision{{Unit: "web", Err: test.refusal}}}
 		s := &summary{known: &knowledge{view: &environment.View{State: empty}, next: empty, candidate: candidate}}
 		r := report.UnitResult{Unit: "web", Outcome: report.Planned}
+		r = s.known.withBuildError(r)
 		s.complete(t.Context(), &r, report.DocumentOnly)
 		if r.Outcome != test.want || r.Err != test.wantErr {
 			t.Errorf("%s: want %v with the error %q, got %v with %q", name, test.want, test.wantErr, r.Outcome, r.Err)

@@ -28,16 +28,6 @@ func (p *planning) verdict(ctx context.Context, name string) startpolicy.Decisio
 	return verdict
 }
 
-// explainStartVerdict marks a Unit that the converge does not start, because its document was removed.
-func (p *planning) explainStartVerdict(ctx context.Context, r *report.UnitResult) {
-	if p.verdict(ctx, r.Unit) == startpolicy.Removed {
-		r.Reason = reason.DocumentRemoved.List()
-		if r.Is(report.Waiting) {
-			r.Outcome = report.Unchanged
-		}
-	}
-}
-
 // reportFailures marks the Units that the merge does not deploy because of an earlier failure, and warns of each such failure. They keep
 // their plans, which a manual run would deploy. It also warns of each such failure that the merge can repeat.
 func (p *planning) reportFailures(ctx context.Context, run *report.Run) {

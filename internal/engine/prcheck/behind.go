@@ -96,8 +96,8 @@ func (l lag) withoutPlan(u report.UnitResult) report.UnitResult {
 	u.Changes, u.PlanText, u.Warnings = driver.Changes{}, "", nil
 	u.DeleteWith, u.NeededApproval = nil, ""
 	u.Forecast = &report.Forecast{Certainty: report.DocumentOnly, Unrelated: true}
-	if !u.Is(report.Failed) {
-		u.Outcome, u.Reason = report.Unchanged, reason.ChangedByNewerCommits.On(l.branch)
+	if u.Is(report.Failed) {
+		return u
 	}
-	return u
+	return u.WithOutcome(report.Unchanged, reason.ChangedByNewerCommits.On(l.branch))
 }

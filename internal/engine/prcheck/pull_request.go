@@ -62,9 +62,10 @@ func (p PullRequest) Judge(ctx context.Context, run *report.Run) (omitted []stri
 			if f.Request().Trial {
 				ExplainInTrial(r, edited)
 			}
-			judgeAdoption(r, mergeApplies)
+			results[i] = judgeAdoption(*r, mergeApplies)
 		case r.Is(report.Failed) && !slices.ContainsFunc(graph.Line([]string{r.Unit}), reached.Includes):
-			tolerateFailure(r, p.Report)
+			results[i] = tolerateFailure(*r)
+			p.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, reason.UnrelatedFailure.List()))
 		}
 	}
 	if edited.Base != nil {
@@ -82,31 +83,29 @@ func reachedUnits(b forecast.Build, run report.Run, reached forecast.Reach) []st
 
 // judgeAdoption replaces the warning about an existing Unit by its consequence for the pull request: an empty state fails the check, and
 // the merge applies any other change if the plan is recorded and no change gate follows.
-func judgeAdoption(r *report.UnitResult, mergeApplies bool) {
+func judgeAdoption(r report.UnitResult, mergeApplies bool) report.UnitResult {
 	if r.Adoption == nil {
-		return
+		return r
 	}
 	i := slices.IndexFunc(r.Warnings, r.Adoption.Warning.Equal)
 	switch {
 	case i < 0: // the Unit has lost its plan, or a trial expects the difference
 	case r.Adoption.EmptyState && r.Outcome == report.Planned:
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
-		r.Fail(r.Adoption.Warning.String())
+		return r.WithErrorText(r.Adoption.Warning.String())
 	case mergeApplies:
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
 		r.AddWarning(r.Adoption.OnMerge)
 	}
+	return r
 }
 
 // tolerateFailure turns the failed plan of another service into a warning.
-func tolerateFailure(r *report.UnitResult, log operation.Reporter) {
-	if r.Is(report.Blocked) {
-		r.Outcome = report.BlockedUnrelated
-	} else {
-		r.Outcome = report.Skipped
-	}
-	r.Reason = reason.UnrelatedFailure.List()
+func tolerateFailure(r report.UnitResult) report.UnitResult {
 	r.AddWarning(report.Explain("the plan of this Unit fails, but this pull request does not change its service").Quoting(r.Err))
 	r.Err = ""
-	log.Emit(report.Notef("NOTE", "%s: %s", r.Unit, r.Reason))
+	if r.Is(report.Blocked) {
+		return r.WithOutcome(report.BlockedUnrelated, reason.UnrelatedFailure.List())
+	}
+	return r.WithOutcome(report.Skipped, reason.UnrelatedFailure.List())
 }

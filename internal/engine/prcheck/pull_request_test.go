@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -22,7 +21,7 @@ func TestDifferenceOfAnExistingUnit(t *testing.T) {
 	} {
 		r := report.UnitResult{Unit: "db", Outcome: report.Planned, Adoption: &report.AdoptionWarning{Warning: differs, OnMerge: onMerge, EmptyState: row.emptyState}}
 		r.AddWarning(differs)
-		judgeAdoption(&r, row.mergeApplies)
+		r = judgeAdoption(r, row.mergeApplies)
 		if r.Outcome != row.wantOutcome || !slices.EqualFunc(r.Warnings, row.wantWarnings, (*report.Explanation).Equal) {
 			t.Errorf("%s: want %v with %v, got %v with %v", name, row.wantOutcome, row.wantWarnings, r.Outcome, r.Warnings)
 		}
@@ -33,7 +32,7 @@ func TestFailureOfAnotherServiceIsAWarning(t *testing.T) {
 	t.Parallel()
 	for outcome, want := range map[report.Outcome]report.Outcome{report.Failed: report.Skipped, report.Blocked: report.BlockedUnrelated} {
 		r := report.UnitResult{Unit: "mail", Outcome: outcome, Err: "no such bucket"}
-		tolerateFailure(&r, operation.Reporter{}.Quiet())
+		r = tolerateFailure(r)
 		if r.Outcome != want || r.Is(report.Failed) || r.Err != "" || len(r.Warnings) != 1 {
 			t.Errorf("%v: want %v with one warning, got %+v", outcome, want, r)
 		}

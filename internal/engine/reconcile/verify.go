@@ -160,12 +160,8 @@ func (op *Operation) completeVerified(view *environment.View, units []report.Uni
 	for i := range units {
 		u := &units[i]
 		if u.Outcome == report.Verified {
-			u.State = report.Clean
-			// The infrastructure matches the document, but the document may be outdated or its work deferred.
-			if status, err := view.State.Status(u.Unit); err == nil && (status.Outdated || status.Condition == observed.Ready) {
-				u.State = report.State(status.Condition)
-				u.Outcome = report.Waiting
-				u.Reason = status.Reason
+			units[i] = withStatus(*u, view.State)
+			if u.Is(report.Waiting) {
 				op.Report.Emit(report.UnitState{Unit: u.Unit, State: u.State, Reason: u.Reason})
 			}
 		}
@@ -185,6 +181,18 @@ func (op *Operation) completeVerified(view *environment.View, units []report.Uni
 		}
 	}
 	return nil
+}
+
+// withStatus returns the final result of a Unit whose infrastructure matches its document. The Unit waits if that document is outdated, or
+// its work is deferred.
+func withStatus(verified report.UnitResult, state *observed.State) report.UnitResult {
+	status, err := state.Status(verified.Unit)
+	if hasWorkLeft := status.Outdated || status.Condition == observed.Ready; err == nil && hasWorkLeft {
+		verified.State = report.State(status.Condition)
+		return verified.WithOutcome(report.Waiting, status.Reason)
+	}
+	verified.State = report.Clean
+	return verified
 }
 
 // unverified returns the result that a Unit has if its driver does not run. pending is set if the Unit's document is

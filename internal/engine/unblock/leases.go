@@ -167,33 +167,32 @@ func (op *Operation) nextAfter(ctx context.Context, view *environment.View, run 
 
 // recoverLease releases one lease if the run that took it has finished, and returns the Unit's result.
 func (op *Operation) recoverLease(ctx context.Context, view *environment.View, l leases.Lease, r RecoverLeasesRequest) (*report.UnitResult, error) {
-	result := &report.UnitResult{Unit: l.QualifiedName, Outcome: report.Waiting, State: report.Wait}
+	var kind string
 	if u := view.State.Unit(l.QualifiedName); u != nil {
-		result.Kind = u.Kind
+		kind = u.Kind
+	}
+	result := func(outcome report.Outcome, state report.State, why reason.List) *report.UnitResult {
+		return &report.UnitResult{Unit: l.QualifiedName, Kind: kind, Outcome: outcome, Reason: why, State: state}
 	}
 	why := op.reasonToRelease(ctx, l, r)
 	if why == "" {
-		result.Reason = op.Runner.Leases.Reason(ctx, view.Scope, l.EffectLease, "")
+		outcome, leased := report.Waiting, op.Runner.Leases.Reason(ctx, view.Scope, l.EffectLease, "")
 		if holder, _ := op.Runner.Leases.HolderOf(ctx, l.EffectLease); l.IsKept() || holder != leases.HolderRunning { // waiting will not end it
-			result.Outcome = report.Stuck
+			outcome = report.Stuck
 		}
-		op.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
-		return result, nil
+		op.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: leased})
+		return result(outcome, report.Wait, leased), nil
 	}
 	_, err := view.Leases.Recover(ctx, l.QualifiedName, l.UID, l.Token)
 	if other, ok := errors.AsType[*lease.MismatchError](err); ok { // another run has acquired it since
-		result.Reason = op.Runner.Leases.Reason(ctx, view.Scope, other.Lease, "")
-		return result, nil
+		return result(report.Waiting, report.Wait, op.Runner.Leases.Reason(ctx, view.Scope, other.Lease, "")), nil
 	}
 	if err != nil {
 		return nil, err
 	}
 	owner, _, _ := lease.Kept(l.EffectLease)
 	op.Report.Emit(report.Notef("RELEASED", "%s: the lease of %s; %s", l.QualifiedName, owner, why))
-	result.Outcome = report.Unchanged
-	result.State = report.Ready
-	result.Reason = reason.LeaseReleased.With(why)
-	return result, nil
+	return result(report.Unchanged, report.Ready, reason.LeaseReleased.With(why)), nil
 }
 
 // preview describes the recovery of the selected leases.

@@ -74,9 +74,7 @@ func TestAnnotationsOfAPlan(t *testing.T) {
 		return report.UnitResult{Unit: name, Outcome: report.Unchanged, Position: shared, Warnings: []*report.Explanation{report.Quote("deprecated")}}
 	}
 	invalid := func(name string, line int32, pointer, message string) report.UnitResult {
-		u := failed(name, "")
-		u.FailWith(&document.Error{File: name + ".yaml", Line: line, Column: 3, Pointer: pointer, Message: message})
-		return u
+		return failed(name, "").WithError(&document.Error{File: name + ".yaml", Line: line, Column: 3, Pointer: pointer, Message: message})
 	}
 	at := func(action, address string, start, edit int) driver.ResourceChange {
 		return driver.ResourceChange{Address: address, Action: action, Site: &driver.Site{File: "m.tf", Start: start, Edit: edit}}

@@ -108,7 +108,8 @@ func resultsOf(effects []report.Effect) (units []report.UnitResult) {
 		u := report.UnitResult{Unit: e.Unit, Outcome: report.Planned, Reason: e.Reason, Document: e.Document, SourceDir: e.SourceDir, Release: e.Release,
 			Forecast: &report.Forecast{Teardown: e.Action.Destroys(), Retention: e.Retention, Remade: e.Recreated}}
 		if e.Action == report.EffectFail {
-			u.Fail(e.Reason.String())
+			units = append(units, u.WithErrorText(e.Reason.String()))
+			continue
 		}
 		units = append(units, u)
 	}

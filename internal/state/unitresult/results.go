@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -19,14 +20,9 @@ func Of(state *observed.State, names []string) ([]report.UnitResult, error) {
 	}
 	out := make([]report.UnitResult, 0, len(statuses))
 	for _, status := range statuses {
-		r := report.UnitResult{Unit: status.Unit, State: report.State(status.Condition), Reason: status.Reason, Outcome: report.Unchanged}
-		switch status.Condition {
-		case observed.Wait:
-			r.Outcome = report.Waiting
-		case observed.Invalid:
-			r.Outcome = report.Failed
-			r.Err = ExplainInvalid(state, status)
-			r.Remedies = append(r.Remedies, regeneration(state, status.Unit))
+		r := report.UnitResult{Unit: status.Unit, State: report.State(status.Condition), Reason: status.Reason, Outcome: outcomeOf(status)}
+		if status.Condition == observed.Invalid {
+			r.Failure = report.Failure{Err: ExplainInvalid(state, status), Remedies: []remedy.Remedy{regeneration(state, status.Unit)}}
 		}
 		if u := state.Unit(status.Unit); u != nil {
 			r.Kind = u.Kind
@@ -52,6 +48,17 @@ func Of(state *observed.State, names []string) ([]report.UnitResult, error) {
 	}
 	slices.SortFunc(out, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })
 	return out, nil
+}
+
+// outcomeOf returns the outcome of a Unit that the run has not touched.
+func outcomeOf(status observed.Status) report.Outcome {
+	switch status.Condition {
+	case observed.Wait:
+		return report.Waiting
+	case observed.Invalid:
+		return report.Failed
+	}
+	return report.Unchanged
 }
 
 // TemplateOf returns the StackTemplate of a Unit as "name@digest", with the digest abbreviated. It returns "" if the Unit

@@ -21,21 +21,19 @@ import (
 // AwaitsApproval notes the blocked changes of the task, which Fail then records.
 func (j *Journal) AwaitsApproval(needed *planreview.ApprovalError) { j.needed = needed }
 
-// Fail records why the task did not succeed and adds the record to its result. cause is nil if the driver was never called.
-func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResult) {
+// Fail records why the task did not succeed and returns its result with that record. cause is nil if the driver was never called.
+func (j *Journal) Fail(ctx context.Context, cause error, result report.UnitResult) report.UnitResult {
 	if stopped := (*StoppedError)(nil); errors.As(cause, &stopped) && !j.begun {
-		result.Outcome = report.Waiting
 		result.Err = ""
-		result.Reason = stopped.reason
 		if stopped.deployed {
-			result.Outcome = report.Unchanged
 			result.State = report.Clean
+			return result.WithOutcome(report.Unchanged, stopped.reason)
 		}
-		return
+		return result.WithOutcome(report.Waiting, stopped.reason)
 	}
 	result.Cancelled = result.Outcome == report.Failed && errors.Is(ctx.Err(), context.Canceled)
 	if ctx.Err() != nil && !j.begun {
-		return // a cancelled job has seconds left, and this Unit neither failed nor changed
+		return result // a cancelled job has seconds left, and this Unit neither failed nor changed
 	}
 	if failed := (*driver.Error)(nil); errors.As(cause, &failed) && failed.Op != "" {
 		j.step = j.recordable(failed.Op)
@@ -82,9 +80,10 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	if err != nil {
 		// Only the details are lost: BeginChange has already invalidated the Receipt if that was necessary.
 		j.Emit(report.Explain("the details of this Unit's failure were not recorded").Quoting(err.Error()).UnitProblem(report.Warning, j.Unit.Name))
-		return
+		return result
 	}
 	j.early = nil
+	return result
 }
 
 // NoteRetry notes the error of a try that spec.retry repeats. It does nothing for a nil Journal.
