@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/finalizer"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 	"github.com/gitopsctr/gitopsctr/internal/state/unitresult"
 )
@@ -120,5 +121,20 @@ func (res result) emitIdleLeases(ctx context.Context, units []report.UnitResult)
 	}
 	if err := res.op.Runner.Leases.Report(ctx, res.view, func(unit string) bool { return clean[unit] }); err != nil {
 		res.op.Report.CleanupFailed("check the leases of clean Units", err)
+	}
+}
+
+// explainDeliveries completes the results of the Units that another controller deploys.
+func (res result) explainDeliveries(ctx context.Context, run *report.Run) {
+	res.op.Timeline.MarkPublished(ctx, run, "")
+	for i, r := range run.Units {
+		u := res.view.State.Unit(r.Unit)
+		if u == nil || !u.DeliveredExternally() || r.Is(report.Failed) {
+			continue
+		}
+		status, _ := res.view.State.Status(r.Unit) // an error would have stopped fill
+		if status.Condition == observed.Ready && r.Is(report.Skipped, report.Waiting) {
+			run.Units[i].Delivery.Published = true // perhaps by an earlier run
+		}
 	}
 }
