@@ -3,7 +3,7 @@
 //
 // Start at environment, whose View has all branches at one moment. The others are its parts:
 //
-//   - desired builds the next tree of the desired branch from documents.
+//   - desired resolves declarations into the next tree of the desired branch.
 //   - difference says how two versions of a Unit differ.
 //   - observed compares desired Units with their Receipts, and so gives each Unit its status.
 //   - freshness finds the Units whose inputs are outdated.

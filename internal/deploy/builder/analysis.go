@@ -55,7 +55,7 @@ func (e Expansion) analyzed(ctx context.Context) (Expansion, error) {
 			continue
 		}
 		if d.Owner == nil && d.Unit.Source().Revision != "" {
-			continue // desired.Build refuses a direct Unit with a pinned revision
+			continue // desired.Resolve refuses a direct Unit with a pinned revision
 		}
 		if err := e.Documents.openTree(); err != nil {
 			return e, err

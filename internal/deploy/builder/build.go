@@ -97,7 +97,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if built.Documents.FromDesiredState && len(view.Holds) > 0 {
 		candidate, err = built.buildFrozen(ctx, view, input)
 	} else {
-		candidate, err = desired.Build(ctx, input)
+		candidate, err = desired.Resolve(ctx, input)
 		built.reusable = candidate
 	}
 	if err := errors.Join(err, analysisErr); err != nil {
@@ -116,7 +116,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	return built, built.recordPromoted(candidate)
 }
 
-// input returns the input of desired.Build. from is the promotion that fromPromotion reads.
+// input returns the input of desired.Resolve. from is the promotion that fromPromotion reads.
 func (r Result) input(ctx context.Context, view *environment.View, from *desired.Promotion, values Predictions) desired.Input {
 	b, documents := r.builder, r.Documents
 	input := desired.Input{

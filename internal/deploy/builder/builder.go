@@ -1,10 +1,11 @@
-// Package builder reads the documents of one request and builds candidates from them: it acquires templates, expands Stacks and
-// analyzes sources. It publishes nothing and runs no driver.
+// Package builder reads the documents of one request and builds candidates from them. A build acquires templates, expands Stacks, analyzes
+// sources and leaves out held services. Package desired then resolves the Units and encodes the tree. The builder publishes nothing and
+// deploys no Unit.
 //
 // A candidate is a proposed next commit of the desired branch, and a view is the state of the environment's branches at one moment. A
-// run reads its Documents once. A Builder then builds a candidate for each new view, and Guards decide whether that candidate may be
-// published. A build does not change its Builder. It returns a Result, which the run passes to its next build, so that the cost of that
-// build is proportional to the change.
+// run reads its Documents once. A Builder then builds a candidate for each new view, and package guard decides whether that candidate
+// may be published. A build does not change its Builder. It returns a Result, which the run passes to its next build, so that the cost of
+// that build is proportional to the change.
 //
 // Terms that the package uses throughout:
 //   - A declaration is a Unit as the documents define it, before its references are resolved. A direct Unit has a document of its own;

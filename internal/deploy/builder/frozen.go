@@ -17,7 +17,7 @@ import (
 // buildFrozen builds a candidate without documents while a hold is in force. A frozen Unit keeps its desired document even if its Stack
 // would change it, and takes new values from a producer only where the hold allows that.
 //
-// desired.Build freezes only the Units that are listed in in.Frozen. So buildFrozen builds, adds the Units that the candidate must not
+// desired.Resolve freezes only the Units that are listed in in.Frozen. So buildFrozen builds, adds the Units that the candidate must not
 // change to that list, and builds again until it finds no more.
 func (e Expansion) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
 	if in.Predictions.Planned != nil {
@@ -36,7 +36,7 @@ func (e Expansion) buildFrozen(ctx context.Context, view *environment.View, in d
 	}
 	in.Frozen = append(in.Frozen, stalled(view)...)
 	for {
-		candidate, err := desired.Build(ctx, in)
+		candidate, err := desired.Resolve(ctx, in)
 		if err != nil {
 			return nil, err
 		}

@@ -37,7 +37,7 @@ func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope
 		}
 		p := environment + "/units/" + d.Name() + ".yaml"
 		if _, twice := o.added[p]; twice {
-			continue // desired.Build reports duplicates
+			continue // desired.Resolve reports duplicates
 		}
 		o.added[p] = d.Node
 		o.files = append(o.files, source.File{Path: p, Mode: source.ModeFile})

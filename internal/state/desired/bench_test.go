@@ -7,23 +7,23 @@ import (
 	"testing"
 )
 
-// BenchmarkBuild resolves chains of Units with five references each, all of whose evidence is current, as after a change
+// BenchmarkResolve resolves chains of Units with five references each, all of whose evidence is current, as after a change
 // of nothing: the cost of a reference must not grow with the number of Units.
 //
-//	go test -bench=Build -run='^$' ./internal/state/desired
-func BenchmarkBuild(b *testing.B) {
+//	go test -bench=Resolve -run='^$' ./internal/state/desired
+func BenchmarkResolve(b *testing.B) {
 	for _, units := range []int{1000, 2000, 4000} {
 		b.Run(fmt.Sprintf("units=%d", units), func(b *testing.B) {
 			s := chain(b, units)
 			in := s.input(b)
-			candidate, err := Build(b.Context(), in)
+			candidate, err := Resolve(b.Context(), in)
 			check(b, err)
 			if waiting := len(candidate.Waiting()); waiting > 0 {
 				b.Fatalf("%d Units wait", waiting)
 			}
 			b.ResetTimer()
 			for b.Loop() {
-				if _, err := Build(b.Context(), in); err != nil {
+				if _, err := Resolve(b.Context(), in); err != nil {
 					b.Fatal(err)
 				}
 			}

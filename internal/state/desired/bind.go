@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A binder is the step of Build that writes the projected Stacks, after their Units have been resolved.
+// A binder is the step of Resolve that writes the projected Stacks, after their Units have been resolved.
 //
 // It fills in each Stack's active projection, which has a binding for every published Unit. A binding names the Unit's document by
 // its digest, and the structural projection (the expanded template) that the document was built from. A bound Unit may depend only
@@ -265,8 +265,8 @@ func (b *binder) retain(name string) {
 }
 
 // replace gives a Unit a new outcome without files, and returns it.
-func (b *binder) replace(name string, disposition Disposition) *unitBuild {
-	o := &unitBuild{Decision: b.units[name].Decision, block: b.units[name].block}
+func (b *binder) replace(name string, disposition Disposition) *unitOutcome {
+	o := &unitOutcome{Decision: b.units[name].Decision, block: b.units[name].block}
 	o.Disposition = disposition
 	o.Changed = false
 	b.units[name] = o

@@ -1,7 +1,10 @@
-// Package desired builds a candidate: the complete next tree of the desired branch. Unchanged files keep their bytes. The package publishes
-// nothing and runs no driver.
+// Package desired resolves declarations into the contents of the desired branch. The result is a Candidate: the complete next tree of that
+// branch, in which unchanged files keep their bytes.
 //
-// A run first calls Project, which expands Stacks into Declarations, one for each Unit. It then calls Build, which pins each Unit's
+// The package has the rules of the format. It does not know requests, and leaves the reading of documents and the calls of drivers to its
+// caller, package builder, which prepares an Input for each of its builds.
+//
+// A build first calls Project, which expands Stacks into Declarations, one for each Unit. It then calls Resolve, which pins each Unit's
 // source to a commit and replaces its references by values from evidence: the Receipts and artifacts of its producers. A Unit whose
 // evidence is not there yet waits. It keeps its current document, and the reason is stored on the desired branch as a "transition
 // block", or block for short.
@@ -161,7 +164,7 @@ func (c *Candidate) Clear() {
 // Put adds or replaces a file.
 func (c *Candidate) Put(path string, f File) {
 	c.Files[path] = f
-	if c.differs != nil { // otherwise Build compares everything at the end
+	if c.differs != nil { // otherwise Resolve compares everything at the end
 		c.compareAt(path)
 	}
 }

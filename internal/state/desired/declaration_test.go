@@ -41,7 +41,7 @@ func ownedInput(t testing.TB, desired plane, revision, apiAt string) Input {
 
 func TestOwnedUnitHasItsOwnSourceRevision(t *testing.T) {
 	t.Parallel()
-	c, err := Build(t.Context(), ownedInput(t, nil, revision, templateRevision))
+	c, err := Resolve(t.Context(), ownedInput(t, nil, revision, templateRevision))
 	check(t, err)
 	root, unit := c.Unit("api"), c.Unit("shop/api")
 	if root == nil || unit == nil {
@@ -70,13 +70,13 @@ func TestOwnedUnitHasItsOwnSourceRevision(t *testing.T) {
 func TestOwnedUnitsMoveWithTheirTemplate(t *testing.T) {
 	t.Parallel()
 	in := ownedInput(t, nil, revision, templateRevision)
-	first, err := Build(t.Context(), in)
+	first, err := Resolve(t.Context(), in)
 	check(t, err)
 	before := after(first, nil)
 
 	later := strings.Repeat("b", 40)
 	in = ownedInput(t, before, later, templateRevision)
-	c, err := Build(t.Context(), in)
+	c, err := Resolve(t.Context(), in)
 	check(t, err)
 	if edits := c.Edits(); len(edits) != 0 {
 		t.Errorf("the template stays where it is: want no edits, got %v", edits)
@@ -86,7 +86,7 @@ func TestOwnedUnitsMoveWithTheirTemplate(t *testing.T) {
 	in.Source.At = func(context.Context, string) (*source.Index, error) {
 		return source.NewIndex(sources{plane{"api/main.tf": "# of " + templateRevision}}) // the same files
 	}
-	c, err = Build(t.Context(), in)
+	c, err = Resolve(t.Context(), in)
 	check(t, err)
 	if diff := cmp.Diff([]string{"shop/api"}, c.ChangedUnits()); diff != "" {
 		t.Errorf("the template moves: changed Units (-want +got):\n%s", diff)
@@ -103,7 +103,7 @@ func TestRevisionOfAnOwnedUnitThatCannotBeRead(t *testing.T) {
 	in.Source.At = func(_ context.Context, asked string) (*source.Index, error) {
 		return nil, errors.New(asked + " cannot be read")
 	}
-	_, err := Build(t.Context(), in)
+	_, err := Resolve(t.Context(), in)
 	if err == nil || !strings.Contains(err.Error(), "Unit shop/api: "+templateRevision+" cannot be read") {
 		t.Errorf("want an error that names the Unit and the revision, got %v", err)
 	}

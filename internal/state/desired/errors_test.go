@@ -55,7 +55,7 @@ spec:
 			s.observed = plane{"units/net.yaml": receipt(t, s.desired, "net", `{"applied":{"sourceRevision":"1","path":"net"},"outputs":`+tt.outputs+`}`)}
 			s.authored["site.yaml"] = replaceAll(site, "%BUCKET%", tt.bucket, "%CONFIG%", tt.config)
 			s.dry = tt.dry
-			_, err := Build(t.Context(), s.input(t))
+			_, err := Resolve(t.Context(), s.input(t))
 			if err == nil {
 				t.Fatal("want an error")
 			}
@@ -105,7 +105,7 @@ func TestAnErrorIsReportedOnce(t *testing.T) {
 	s := pair(t)
 	s.authored["net.yaml"] = replaceAll(netUnit, "terraform: {", "terraform: {variables: {a: {fromEnvironment: {pointer: /nope}}}, ")
 	s.source["web/main.tf"], s.authored["web.yaml"] = "", terraformUnit("web", appVariables)
-	_, err := Build(t.Context(), s.input(t))
+	_, err := Resolve(t.Context(), s.input(t))
 	if err == nil {
 		t.Fatal("want an error")
 	}

@@ -122,7 +122,7 @@ func (s setting) input(t testing.TB) Input {
 
 func (s setting) build(t testing.TB) *Candidate {
 	t.Helper()
-	c, err := Build(t.Context(), s.input(t))
+	c, err := Resolve(t.Context(), s.input(t))
 	check(t, err)
 	return c
 }

@@ -74,7 +74,7 @@ func (c *Candidate) keepBinding(name string) {
 		if err != nil || next.ActiveProjection().IsNull() {
 			continue
 		}
-		roots, _ := c.resolved.State.Roots.All() // Build has read them
+		roots, _ := c.resolved.State.Roots.All() // Resolve has read them
 		was := roots.Stack(owner)
 		active := next.ActiveProjection()
 		bindings := active.Get("units").Without(local)

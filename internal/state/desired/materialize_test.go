@@ -43,7 +43,7 @@ func TestMaterializedVector(t *testing.T) {
 	in := vectorSetting(t).input(t)
 	renderer := &recordedRenderer{payload: recordedPayload(t)}
 	in.Materializer = renderer
-	c, err := Build(t.Context(), in)
+	c, err := Resolve(t.Context(), in)
 	check(t, err)
 	if diff := cmp.Diff(first, after(c, nil)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -58,7 +58,7 @@ func TestMaterializedVector(t *testing.T) {
 
 	in = vectorSetting(t).input(t)
 	in.State, in.Materializer = state(t, first, nil), &recordedRenderer{err: errors.New("rendered again")}
-	if c, err = Build(t.Context(), in); err != nil {
+	if c, err = Resolve(t.Context(), in); err != nil {
 		t.Fatalf("nothing changed: want the payload kept, got %v", err)
 	}
 	if edits := c.Edits(); len(edits) != 0 {
@@ -76,7 +76,7 @@ func TestChangedPayloadReplacesTheOldOne(t *testing.T) {
 	payload := recordedPayload(t)
 	payload.Files = map[string][]byte{"sub/other.yaml": []byte("x: 1\n")}
 	in.Materializer = &recordedRenderer{payload: payload}
-	c, err := Build(t.Context(), in)
+	c, err := Resolve(t.Context(), in)
 	check(t, err)
 	got := after(c, s.desired)
 	if _, kept := got["materialized/cm/cm.yaml"]; kept || got["materialized/cm/sub/other.yaml"] != "x: 1\n" {
@@ -103,7 +103,7 @@ func TestRenderingFails(t *testing.T) {
 			t.Parallel()
 			in := vectorSetting(t).input(t)
 			in.Materializer = &tc.renderer
-			c, err := Build(t.Context(), in)
+			c, err := Resolve(t.Context(), in)
 			if tc.renderer.err != nil { // it fails only its Unit
 				check(t, err)
 				d, _ := c.Decision("cm")
@@ -119,7 +119,7 @@ func TestRenderingFails(t *testing.T) {
 // A new Unit of a kind without a Materializer is an error.
 func TestMissingRenderer(t *testing.T) {
 	t.Parallel()
-	_, err := Build(t.Context(), vectorSetting(t).input(t))
+	_, err := Resolve(t.Context(), vectorSetting(t).input(t))
 	if err == nil || !strings.Contains(err.Error(), "does not render KubernetesManifests Units") {
 		t.Errorf("want a fault at the kind, got %v", err)
 	}
@@ -134,7 +134,7 @@ func TestBlockedUnitPublishesNoPayload(t *testing.T) {
 	in := s.input(t)
 	renderer := &recordedRenderer{payload: recordedPayload(t)}
 	in.Materializer = renderer
-	c, err := Build(t.Context(), in)
+	c, err := Resolve(t.Context(), in)
 	check(t, err)
 	if len(renderer.asked) != 1 {
 		t.Errorf("want one rendering, got %d", len(renderer.asked))

@@ -20,7 +20,7 @@ import (
 // A move renames a desired Unit without destroying its resources, like a moved block in Terraform. The declaration with the new name asks
 // for it with spec.movedFrom.
 //
-// Build applies the moves to an in-memory copy of the current state first. Its other steps then find each Unit under its new name,
+// Resolve applies the moves to an in-memory copy of the current state first. Its other steps then find each Unit under its new name,
 // and treat it like any other.
 type move struct {
 	from *observed.Unit

@@ -111,11 +111,11 @@ type projector struct {
 	contexts map[string]*decodedContext // by digest
 }
 
-// Project is the step before Build. It "projects" Stacks: it expands each Stack's template with the Stack's parameters into one
+// Project is the step before Resolve. It "projects" Stacks: it expands each Stack's template with the Stack's parameters into one
 // Declaration for each Unit. It covers the Stacks of the request, and the other desired Stacks that use a template of the request.
 // It returns all errors, joined.
 //
-// The result lacks only the Stacks' bindings, which Build adds once it has resolved the Units. Package stack explains the terms.
+// The result lacks only the Stacks' bindings, which Resolve adds once it has resolved the Units. Package stack explains the terms.
 func Project(in ProjectionInput) (*Projection, error) {
 	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[observed.RootKey]bool{}, retained: map[string]bool{},
 		staysBound: map[string]bool{}, deleting: map[string]bool{}},

@@ -189,7 +189,7 @@ func TestRebuildIsAsBuild(t *testing.T) {
 					l.next()
 				}
 				in.State, in.Previous, in.Predictions.Changed = l.state, nil, nil
-				want, wantErr := Build(t.Context(), in)
+				want, wantErr := Resolve(t.Context(), in)
 				in.Previous = previous
 				for name, text := range l.seen {
 					if seen[name] != text {
@@ -199,7 +199,7 @@ func TestRebuildIsAsBuild(t *testing.T) {
 				if _, resumes := touchedSincePrevious(&in); resumes {
 					reused++
 				}
-				got, gotErr := Build(t.Context(), in)
+				got, gotErr := Resolve(t.Context(), in)
 				if diff := cmp.Diff(fmt.Sprint(wantErr), fmt.Sprint(gotErr)); diff != "" {
 					t.Fatalf("round %d: error (-build +rebuild):\n%s", round, diff)
 				}
@@ -230,7 +230,7 @@ func TestRebuildKeepsNothingOfItsPast(t *testing.T) {
 	in := l.input(t)
 	l.next()
 	in.State = l.state
-	first, err := Build(t.Context(), in)
+	first, err := Resolve(t.Context(), in)
 	check(t, err)
 	past := weak.Make(first.resolved)
 	in.Previous = first
@@ -238,7 +238,7 @@ func TestRebuildKeepsNothingOfItsPast(t *testing.T) {
 		if _, resumes := touchedSincePrevious(&in); !resumes {
 			t.Fatal("every Unit is due")
 		}
-		in.Previous, err = Build(t.Context(), in)
+		in.Previous, err = Resolve(t.Context(), in)
 		check(t, err)
 	}
 	for range 3 {

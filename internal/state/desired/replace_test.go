@@ -101,7 +101,7 @@ func TestUnitIsBackWhileItIsDeleted(t *testing.T) {
 	s.source["web/main.tf"], s.authored["web.yaml"] = "1", terraformUnit("web", "a: b")
 	in := s.input(t)
 	in.FinishesDeletions = true
-	c, err := Build(t.Context(), in)
+	c, err := Resolve(t.Context(), in)
 	check(t, err)
 	want := []verdict{{"app", Retained, "receipt is stale: net", false}, {"net", Retained, "it is being deleted, and will then be recreated", false}, {"web", Resolved, "", true}}
 	if diff := cmp.Diff(want, verdicts(c)); diff != "" {
@@ -154,7 +154,7 @@ func TestReplacementIsRefused(t *testing.T) {
 				tt.change(&s, &probe)
 				in := s.input(t)
 				in.Runnable, in.Partition, in.FinishesDeletions = probe.Runnable, probe.Partition, true
-				_, err := Build(t.Context(), in)
+				_, err := Resolve(t.Context(), in)
 				if err == nil || !strings.Contains(err.Error(), tt.want) {
 					t.Errorf("deleting=%t: want %q, got %v", deleting, tt.want, err)
 				}
@@ -167,7 +167,7 @@ func TestReplacementIsRefused(t *testing.T) {
 func TestReplacementThatCannotBeResolvedIsRefused(t *testing.T) {
 	t.Parallel()
 	s := replaced(t, "a: {fromReceipt: {unit: net, pointer: /outputs/host/nope}}")
-	_, err := Build(t.Context(), s.input(t))
+	_, err := Resolve(t.Context(), s.input(t))
 	if want := "images.yaml:8:10: /spec/terraform/variables/a: fromReceipt net /outputs/host/nope cannot be resolved"; err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("want %q, got %v", want, err)
 	}

@@ -106,7 +106,7 @@ func carriesForward(current *observed.Unit, in *unitInput) bool {
 }
 
 // markDeleted adds a deletion mark to a Unit's current document.
-func (o *unitBuild) markDeleted(u *observed.Unit) error {
+func (o *unitOutcome) markDeleted(u *observed.Unit) error {
 	data, err := u.Marked().Encode(document.FormatOf(u.Path))
 	if err != nil {
 		return fmt.Errorf("mark Unit %s for deletion: %w", u.Name, err)

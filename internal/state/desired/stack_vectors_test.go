@@ -46,7 +46,7 @@ func (l lab) build(t *testing.T, p *Projection) *Candidate {
 	check(t, err)
 	index, err := source.NewIndex(sources{plane{"tf/main.tf": authored["main.tf"]}})
 	check(t, err)
-	c, err := Build(t.Context(), Input{Project: l.projection.Project, Environment: environment, Declarations: p.Declarations, Projection: p, State: l.projection.State,
+	c, err := Resolve(t.Context(), Input{Project: l.projection.Project, Environment: environment, Declarations: p.Declarations, Projection: p, State: l.projection.State,
 		Source: Source{Tree: index, At: func(context.Context, string) (*source.Index, error) { return index, nil }, Hasher: &source.Hasher{},
 			Usable: func(context.Context, string, string) (bool, error) { return true, nil }, ExternalInputs: noExternalChanges},
 		Runnable: alwaysRunnable})

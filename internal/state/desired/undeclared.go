@@ -53,8 +53,8 @@ func isPromotion(path string) bool {
 }
 
 // carryUnit keeps or marks one Unit that is not among the documents.
-func carryUnit(in *Input, u *observed.Unit, pruned map[observed.RootKey]bool) (*unitBuild, error) {
-	o := &unitBuild{Decision: Decision{Unit: u.Name, Disposition: Untouched, Gone: deletionReason(in, u, pruned)}}
+func carryUnit(in *Input, u *observed.Unit, pruned map[observed.RootKey]bool) (*unitOutcome, error) {
+	o := &unitOutcome{Decision: Decision{Unit: u.Name, Disposition: Untouched, Gone: deletionReason(in, u, pruned)}}
 	o.keepDocument(u)
 	o.keepAttachments(in.State)
 	if !slices.Contains(in.Frozen, u.Name) {

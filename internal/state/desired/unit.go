@@ -46,12 +46,12 @@ type unitInput struct {
 	refused       error
 	refusedReason string
 	err           error // the result of resolve
-	out           unitBuild
+	out           unitOutcome
 }
 
 func newUnitInput(d *Declaration) *unitInput {
 	name := d.Name()
-	return &unitInput{doc: d, name: name, out: unitBuild{Decision: Decision{Unit: name}}}
+	return &unitInput{doc: d, name: name, out: unitOutcome{Decision: Decision{Unit: name}}}
 }
 
 // A stage is the progress of one Unit in a build.
@@ -104,7 +104,7 @@ func (r *resolver) producer(ctx context.Context, name string) (*resource.Unit, s
 		}
 		return u.Unit, u.Blob, true
 	}
-	// Build reports the producer's error. To its consumers it is just unavailable.
+	// Resolve reports the producer's error. To its consumers it is just unavailable.
 	r.resolve(ctx, in)
 	if in.err != nil || in.out.unit == nil {
 		return nil, "", false

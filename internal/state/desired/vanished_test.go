@@ -41,7 +41,7 @@ func TestProducerIsLookedUpOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in, lookups := readerOf(t, reference, 20)
-			c, err := Build(t.Context(), in)
+			c, err := Resolve(t.Context(), in)
 			check(t, err)
 			if c.Unit("app") == nil || *lookups != 1 {
 				t.Errorf("want a resolved Unit after 1 lookup, got %d lookups and the waits %v", *lookups, c.Blocks)
@@ -58,7 +58,7 @@ func BenchmarkReferencesOfOneUnit(b *testing.B) {
 		b.Run(fmt.Sprintf("references=%d", count), func(b *testing.B) {
 			in, _ := readerOf(b, readsHost, count)
 			for b.Loop() {
-				_, err := Build(b.Context(), in)
+				_, err := Resolve(b.Context(), in)
 				check(b, err)
 			}
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/float64(count), "ns/reference")

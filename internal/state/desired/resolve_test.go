@@ -84,7 +84,7 @@ func TestDispositions(t *testing.T) {
 				in.Source.Usable = probe.Source.Usable
 			}
 			in.Partition = probe.Partition
-			c, err := Build(t.Context(), in)
+			c, err := Resolve(t.Context(), in)
 			check(t, err)
 			if diff := cmp.Diff(tt.want, verdicts(c)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -99,7 +99,7 @@ func TestCarriedForward(t *testing.T) {
 	s := pair(t)
 	in := s.input(t)
 	in.Source.Revision, in.Source.Usable = strings.Repeat("b", 40), func(context.Context, string, string) (bool, error) { return false, nil }
-	c, err := Build(t.Context(), in)
+	c, err := Resolve(t.Context(), in)
 	check(t, err)
 	want := strings.Replace(s.desired["units/app.yaml"], "revision: "+revision, "revision: "+strings.Repeat("b", 40), 1)
 	if diff := cmp.Diff(want, after(c, s.desired)["units/app.yaml"]); diff != "" {
@@ -134,7 +134,7 @@ func TestPartitionPrunes(t *testing.T) {
 		t.Error("the spec changed")
 	}
 	s.desired, s.authored["app.yaml"] = next, terraformUnit("app", appVariables)
-	if _, err := Build(t.Context(), s.input(t)); err == nil || !strings.Contains(err.Error(), `app.yaml: /metadata/name: Unit "app" is being deleted; wait until its deletion is finalized`) {
+	if _, err := Resolve(t.Context(), s.input(t)); err == nil || !strings.Contains(err.Error(), `app.yaml: /metadata/name: Unit "app" is being deleted; wait until its deletion is finalized`) {
 		t.Errorf("want the deletion to stand in the way, got %v", err)
 	}
 }
@@ -231,7 +231,7 @@ func TestRefusals(t *testing.T) {
 			t.Parallel()
 			s := pair(t)
 			tt.change(&s)
-			_, err := Build(t.Context(), s.input(t))
+			_, err := Resolve(t.Context(), s.input(t))
 			if err == nil || !strings.HasPrefix(err.Error(), tt.want) {
 				t.Errorf("want %q, got %v", tt.want, err)
 			}
@@ -246,7 +246,7 @@ func TestSourceUnavailable(t *testing.T) {
 	s.project = replaceAll(projectText, "{effectLease: null}", "{effectLease: null, sourceRevisionPolicy: {whenUnavailableDuringApply: error}}")
 	in := s.input(t)
 	in.Source.Revision, in.Source.Usable = strings.Repeat("b", 40), func(context.Context, string, string) (bool, error) { return false, nil }
-	_, err := Build(t.Context(), in)
+	_, err := Resolve(t.Context(), in)
 	for _, want := range []string{"Unit app: its source revision " + revision + " is no longer", "whenUnavailableDuringApply"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)

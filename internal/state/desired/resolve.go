@@ -66,7 +66,7 @@ type Input struct {
 	// Dry is set for a preview. An unavailable reference then takes its dryFallback, and a lost source revision is handled by the
 	// Project's whenUnavailableDuringPlan.
 	Dry bool
-	// Previous is an optional earlier candidate. If it was built from the same request, Build reuses its outcomes, and resolves
+	// Previous is an optional earlier candidate. If it was built from the same request, Resolve reuses its outcomes, and resolves
 	// only the Units that are affected by changes since then.
 	Previous    *Candidate
 	Predictions Predictions
@@ -84,13 +84,13 @@ type Predictions struct {
 	Payloads ProposedPayloads
 }
 
-// Build returns the candidate, or the errors of all documents with their positions. Its steps are:
+// Resolve returns the candidate, or the errors of all documents with their positions. Its steps are:
 //   - Rename the Units that have a movedFrom (moves.go).
 //   - Resolve the declarations (resolver.go), and delay the external manifests that must wait (delivery.go).
 //   - Keep the resources that have no declaration, or mark them for deletion (undeclared.go).
 //   - Write the Stacks with the bindings of their Units (bind.go).
 //   - Collect the files, and compare them with the current tree.
-func Build(ctx context.Context, in Input) (*Candidate, error) {
+func Resolve(ctx context.Context, in Input) (*Candidate, error) {
 	current := in.State.Desired.Tree
 	moves, err := findMoves(&in)
 	if err != nil {
@@ -130,8 +130,8 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 	return c, nil
 }
 
-// A unitBuild is one Unit's part of a candidate. Later builds share it, so it is replaced and never modified.
-type unitBuild struct {
+// A unitOutcome is one Unit's part of a candidate. Later builds share it, so it is replaced and never modified.
+type unitOutcome struct {
 	Decision
 	files map[string]File // its document, payload and reference record
 	unit  *candidateUnit  // nil unless the document is resolved
@@ -141,9 +141,9 @@ type unitBuild struct {
 }
 
 // outcomes are the outcomes of a build by Unit name.
-type outcomes map[string]*unitBuild
+type outcomes map[string]*unitOutcome
 
-func (o *unitBuild) put(path string, f File) {
+func (o *unitOutcome) put(path string, f File) {
 	if o.files == nil {
 		o.files = map[string]File{}
 	}
@@ -151,19 +151,19 @@ func (o *unitBuild) put(path string, f File) {
 }
 
 // keepDocument adds a Unit's current document.
-func (o *unitBuild) keepDocument(current *observed.Unit) {
+func (o *unitOutcome) keepDocument(current *observed.Unit) {
 	o.put(current.Path, File{Blob: current.Blob})
 }
 
 // keepPayload adds the Unit's current payload.
-func (o *unitBuild) keepPayload(state *observed.State) {
+func (o *unitOutcome) keepPayload(state *observed.State) {
 	for _, f := range state.Desired.Tree.Files(resource.MaterializedPath + "/" + o.Unit + "/") {
 		o.put(f.Path, File{Blob: f.Blob})
 	}
 }
 
 // keepAttachments adds the Unit's current payload and reference record.
-func (o *unitBuild) keepAttachments(state *observed.State) {
+func (o *unitOutcome) keepAttachments(state *observed.State) {
 	o.keepPayload(state)
 	if blob := blobIn(state.Desired.Tree, references.Path(o.Unit)); blob != "" {
 		o.put(references.Path(o.Unit), File{Blob: blob})
@@ -173,7 +173,7 @@ func (o *unitBuild) keepAttachments(state *observed.State) {
 // collect adds the outcomes to the candidate in the order of their names. If a direct Unit has the name of a Stack, their
 // payload paths overlap, and this order lets the Stack's Units win.
 func (c *Candidate) collect(units outcomes) {
-	sorted := slices.SortedFunc(maps.Values(units), func(x, y *unitBuild) int { return strings.Compare(x.Unit, y.Unit) })
+	sorted := slices.SortedFunc(maps.Values(units), func(x, y *unitOutcome) int { return strings.Compare(x.Unit, y.Unit) })
 	c.Decisions = make([]Decision, len(sorted))
 	for i, o := range sorted {
 		c.Decisions[i] = o.Decision
