@@ -113,7 +113,9 @@ func (c *comparer) reasonToKeep(ctx context.Context, e *effect) (string, error) 
 	if heir != nil {
 		return "it is also part of " + heir.String(), nil
 	}
-	return c.deployers.ReasonToKeep(ctx, e.live, c.deployers.Neighbors(), c.out.Warn)
+	reason, warnings, err := c.deployers.ReasonToKeep(ctx, e.live, c.deployers.Neighbors())
+	c.out.WarnEach(warnings...)
+	return reason, err
 }
 
 // leave records that the object stays in the cluster and passes to another owner.

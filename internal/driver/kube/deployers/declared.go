@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 // ReasonToKeep returns why the Unit must not delete a live object, or "". The reason is that another Unit declares it or, for a
@@ -23,8 +24,8 @@ import (
 // A Unit whose objects are unknown causes a warning, so that one broken chart does not stop the other Units. If it is in the same
 // Stack, or like this Unit in none, it also keeps an object that holds data. If nothing keeps an object that may have moved to a Unit
 // which cannot be rendered or whose server fails, the result is an error. A release that left the object instead would never delete it.
-func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructured, neighbors []driver.Neighbor,
-	warn func(format string, args ...any)) (reason string, refusal error) {
+func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructured, neighbors []driver.Neighbor) (
+	reason string, warnings []transcript.Warning, refusal error) {
 	id := manifest.IDOf(live)
 	isInside := func(key manifest.Key) bool { return manifest.Contains(live, key) }
 	for _, n := range slices.Concat(neighbors, listed(f.unit.Unpublished), listed(f.unit.Earlier)) {
@@ -32,12 +33,13 @@ func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructur
 		has, hasInside := slices.Contains(declared, id.Key()), slices.ContainsFunc(declared, isInside)
 		switch {
 		case n.State == driver.NeighborEarlier && (has || hasInside):
-			warn("%s stays as it is, because it has moved here from %s; to restore it, roll that Unit back too", id, f.describe(n))
-			return "it has moved here from " + f.describe(n), nil
+			reason = "it has moved here from " + f.describe(n)
+			warning := transcript.Warningf("%s stays as it is, because %s; to restore it, roll that Unit back too", id, reason)
+			return reason, append(warnings, warning), nil
 		case has:
-			return f.describe(n) + " declares it", nil
+			return f.describe(n) + " declares it", warnings, nil
 		case hasInside:
-			return "deleting it would delete objects that " + f.describe(n) + " declares", nil
+			return "deleting it would delete objects that " + f.describe(n) + " declares", warnings, nil
 		case err == nil:
 			continue
 		case manifest.HoldsData(live) && path.Dir(n.Name) == path.Dir(f.unit.QualifiedName):
@@ -51,12 +53,12 @@ func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructur
 				Detail: "it may have moved to " + f.describe(n) + ", whose objects could not be read: " + err.Error()}
 			continue
 		}
-		warn("could not check whether %s declares %s: %v", f.describe(n), id, err)
+		warnings = append(warnings, transcript.Warningf("could not check whether %s declares %s: %v", f.describe(n), id, err))
 	}
 	if reason != "" {
-		return reason, nil
+		return reason, warnings, nil
 	}
-	return "", refusal
+	return "", warnings, refusal
 }
 
 // mayReceive reports whether an object may have moved to a neighbor whose objects are unknown: that is the successor in a change of kind,

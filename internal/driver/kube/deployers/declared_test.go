@@ -3,7 +3,6 @@ package deployers_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -85,8 +84,11 @@ func TestReasonToKeep(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t, c.given)
 			finder := f.finder()
+			got, found, err := finder.ReasonToKeep(t.Context(), f.live(c.live), finder.Neighbors())
 			var warnings string
-			got, err := finder.ReasonToKeep(t.Context(), f.live(c.live), finder.Neighbors(), func(format string, args ...any) { warnings += fmt.Sprintf(format, args...) })
+			for _, warning := range found {
+				warnings += warning.String()
+			}
 			if got != c.reason || err != nil {
 				t.Errorf("want the reason %q, got %q (%v)", c.reason, got, err)
 			}
@@ -133,7 +135,7 @@ func TestReceiverThatCannotBeRendered(t *testing.T) {
 		f.neighbors = f.neighbor(c.unit, driver.NeighborPending, "", "", c.failure)
 		f.neighbors[0].Mentions = func(_ context.Context, word string) bool { return slices.Contains(strings.Fields(c.words), word) }
 		got := "deletes"
-		switch reason, err := f.finder().ReasonToKeep(t.Context(), f.live(c.live), f.neighbors, func(string, ...any) {}); {
+		switch reason, _, err := f.finder().ReasonToKeep(t.Context(), f.live(c.live), f.neighbors); {
 		case err != nil:
 			got = "fails"
 		case reason != "":
@@ -160,7 +162,7 @@ func TestPublishedChartThatCannotBeAsked(t *testing.T) {
 		f.neighbors = f.neighbor("db", driver.NeighborPending, "", "", c.failure)
 		f.neighbors[0].Spec = f.neighbors[0].Spec.With("chart", document.NewMap(document.NewField("name", document.NewString("db"))))
 		f.neighbors[0].Mentions = func(_ context.Context, word string) bool { return word == c.namespace }
-		if _, err := f.finder().ReasonToKeep(t.Context(), f.live(settings), f.neighbors, func(string, ...any) {}); (err != nil) != c.fails {
+		if _, _, err := f.finder().ReasonToKeep(t.Context(), f.live(settings), f.neighbors); (err != nil) != c.fails {
 			t.Errorf("%s: want a failure: %t, got %v", name, c.fails, err)
 		}
 	}

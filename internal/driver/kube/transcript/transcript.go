@@ -46,6 +46,26 @@ func (t *Transcript) Warn(format string, args ...any) {
 	t.WarnAll(fmt.Sprintf(format, args...))
 }
 
+// A Warning holds the arguments of Transcript.Warn, for a function that returns its warnings. It is formatted when it is printed, so that
+// the errors in it can still be redacted.
+type Warning struct {
+	format string
+	args   []any
+}
+
+// Warningf returns a Warning.
+func Warningf(format string, args ...any) Warning { return Warning{format, args} }
+
+// String returns the text of the warning, without redaction.
+func (w Warning) String() string { return fmt.Sprintf(w.format, w.args...) }
+
+// WarnEach calls Warn for each warning.
+func (t *Transcript) WarnEach(warnings ...Warning) {
+	for _, w := range warnings {
+		t.Warn(w.format, slices.Clone(w.args)...)
+	}
+}
+
 // withRemediesAsText words the remedies of an error for both terminals and pages, because a warning is only text.
 func withRemediesAsText(e driver.Error) error {
 	for _, r := range e.Remedies {

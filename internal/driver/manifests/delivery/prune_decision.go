@@ -118,7 +118,8 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (pru
 		d.shared = true
 		return d, nil
 	}
-	reason, err := pr.peers.deployers.ReasonToKeep(ctx, live, pr.peers.unknownNeighbors(), pr.out.Warn)
+	reason, warnings, err := pr.peers.deployers.ReasonToKeep(ctx, live, pr.peers.unknownNeighbors())
+	pr.out.WarnEach(warnings...)
 	if err != nil {
 		return pruneDecision{}, &rejectedError{err}
 	}
