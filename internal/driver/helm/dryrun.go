@@ -32,7 +32,7 @@ func (c *comparer) liveChange(ctx context.Context, e *effect, w write) diff.Chan
 	if err != nil {
 		result.Object = c.predict(e, w)
 	}
-	return diff.Between(e.ID, e.live, result.Object)
+	return diff.Between(e.ID, result.Live, result.Object)
 }
 
 // findClash returns the fields of other managers that make the server reject the write of an object, or nil. Most objects need no
@@ -61,6 +61,7 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 		c.warnAboutConflicts(e, w)
 		result.Object = c.predict(e, w)
 	}
+	e.live = result.Live
 	e.Change = diff.Between(e.ID, e.live, result.Object)
 	unchanged := diff.None
 	switch tools := w.takeover.Adoption.Tools(); {
@@ -137,21 +138,26 @@ func (c *comparer) conflictError(e *effect, conflicts []cluster.Conflict) error 
 }
 
 // dryRun sends a write as a dry run. It returns the resulting object, and the conflicts that the takeover does not resolve.
-func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.ApplyResult, err error) {
-	if w.original != nil { // a client-side apply, for which the server reports no conflicts
-		result.Object, err = c.helm.dryRunPatch(w.original, w.body)
-		result.Conflicts = w.takeover.PauseConflicts(w.Conflicts)
-	} else {
-		result, err = c.intent.writer.resolver.DryRun(ctx, fieldManager, w.body, e.live, w.takeover)
-	}
+func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (managed.Trial, error) {
+	trial, err := c.send(ctx, e.live, w)
 	if e.clash == nil {
-		return result, err
+		return trial, err
 	}
-	result.Object = e.clash.Object // the server refuses the request for a clash
-	if c.intent.writer.serverSide {
-		result.Conflicts = append(result.Conflicts, e.clash.Conflicts...)
+	clash := *e.clash
+	if !c.intent.writer.serverSide { // a client-side apply ignores field ownership
+		clash.Conflicts = nil
 	}
-	return result, nil
+	return trial.With(&clash), nil
+}
+
+// send is dryRun without regard to a clash.
+func (c *comparer) send(ctx context.Context, live *unstructured.Unstructured, w write) (managed.Trial, error) {
+	resolver := c.intent.writer.resolver
+	if w.original == nil {
+		return resolver.DryRun(ctx, fieldManager, w.body, live, w.takeover)
+	}
+	patched, err := c.helm.dryRunPatch(w.original, w.body) // the server reports no conflicts for a client-side apply
+	return resolver.TrialOf(ctx, live, managed.ApplyResult{Object: patched, Conflicts: w.takeover.PauseConflicts(w.Conflicts)}, err)
 }
 
 // predict computes the result of a write locally, for when the dry run failed or the credentials cannot send one. A field that

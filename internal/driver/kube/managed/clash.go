@@ -23,6 +23,8 @@ type Clash struct {
 	Fields []fieldpath.Path
 	// Undone names the manual edits that a rollback reverts. Conflicts names all other fields.
 	Undone, Conflicts []cluster.Conflict
+	// live is the state from which Object was predicted.
+	live *unstructured.Unstructured
 }
 
 // FindClash looks for the cause of failure, the error of a dry run of body, among the fields of other managers. It returns nil
@@ -42,7 +44,7 @@ func (r *ConflictResolver) FindClash(ctx context.Context, body, live *unstructur
 		wider.Fields = slices.Concat(t.Fields, fields)
 		return r.cluster.DryRunReplace(ctx, live, Predict(body, wider.prune(body, live), fieldpath.NewSet()))
 	}
-	clash := &Clash{}
+	clash := &Clash{live: live}
 	clash.Object, failure = without(nil)
 	if failure == nil && !t.Needed() {
 		return nil // the prediction has missed the cause

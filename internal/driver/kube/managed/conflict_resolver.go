@@ -82,19 +82,6 @@ func (r *ConflictResolver) Apply(ctx context.Context, body *unstructured.Unstruc
 	return out, err
 }
 
-// DryRun returns the result of a takeover and a forced apply by manager, with the conflicts that the takeover does not resolve. It also
-// returns those with an error. live is nil for a new object.
-func (r *ConflictResolver) DryRun(ctx context.Context, manager string, body, live *unstructured.Unstructured, t Takeover) (ApplyResult, error) {
-	out, err := r.Apply(ctx, t.dryRunBody(body), metav1.ApplyOptions{FieldManager: manager, Force: true, DryRun: []string{metav1.DryRunAll}})
-	out.Conflicts = slices.DeleteFunc(out.Conflicts, t.Resolves)
-	if err != nil {
-		out.Object = nil
-		return out, err
-	}
-	out.Object, err = t.preview(ctx, r.cluster, live, out.Object)
-	return out, err
-}
-
 // Settle resolves conflicts as Apply does, but sends no apply. It is for callers that leave the apply to Helm, or whose credentials
 // cannot send one. It treats every field that body sets and another manager owns as a possible conflict.
 //

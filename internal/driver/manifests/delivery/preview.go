@@ -111,12 +111,12 @@ func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
 func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) error {
 	v.prepare(ctx, w)
 	result, err := v.dryRunUpdate(ctx, w, mode)
-	if w.IsCRD() && v.shareDefinition(w, result) {
+	if w.IsCRD() && v.shareDefinition(w, result.ApplyResult) {
 		result, err = v.dryRunUpdate(ctx, w, mode)
 	}
 	readOnly := mode == forPlan && cluster.IsDenied(err)
 	hasResult := err == nil || readOnly || cluster.IsInvalid(err)
-	if w.IsCRD() && hasResult && v.leaveDefinition(w, result, mode) {
+	if w.IsCRD() && hasResult && v.leaveDefinition(w, result.ApplyResult, mode) {
 		return nil
 	}
 	if readOnly {
@@ -124,8 +124,7 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 		err = v.precheckUpdate(ctx, w, result.Object, err)
 	} else if clash := v.resolver.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
 		w.takeover = w.takeover.With(clash)
-		result.Object, err = clash.Object, nil
-		result.Conflicts = append(result.Conflicts, clash.Conflicts...)
+		result, err = result.With(clash), nil
 	}
 	if err != nil {
 		w.Action = diff.Update
@@ -138,7 +137,7 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 		}
 		return err
 	}
-	v.recordUpdate(w, result)
+	v.recordUpdate(w, result.ApplyResult)
 	if mode == forApply && w.Action != diff.None {
 		w.SetPrediction(v.predict(ctx, w).Object, diff.Import)
 	}
@@ -168,27 +167,19 @@ func (v *previewer) recordUpdate(w *write, result managed.ApplyResult) {
 
 // dryRunUpdate returns the result of a forced apply, with the conflicts that remain after the takeover. If the credentials cannot send
 // a dry run, a drift check predicts the result. So does a plan, which also gets that error.
-func (v *previewer) dryRunUpdate(ctx context.Context, w *write, mode purpose) (managed.ApplyResult, error) {
+func (v *previewer) dryRunUpdate(ctx context.Context, w *write, mode purpose) (managed.Trial, error) {
 	result, err := v.resolver.DryRun(ctx, v.manager, w.object.Body(), w.live, w.takeover)
 	switch {
 	case mode == forPlan && cluster.IsDenied(err):
-		return v.predict(ctx, w), err
+		return managed.Trial{ApplyResult: v.predict(ctx, w), Live: w.live}, err
 	case mode == forVerify && cluster.IsDenied(err):
 		body := w.object.Body()
-		result = v.resolver.Settle(ctx, body, w.live, &w.takeover)
+		result.ApplyResult = v.resolver.Settle(ctx, body, w.live, &w.takeover)
 		result.Object = managed.Predict(body, w.live, managed.Fields(w.live, v.manager))
 		return result, nil
-	case err != nil:
-		return result, err
 	}
-	// Read the object again if a controller has written it meanwhile, so that its write is not reported as our change. If that
-	// fails, the earlier state will do.
-	if result.Object.GetResourceVersion() != w.live.GetResourceVersion() {
-		if live, err := v.cluster.Get(ctx, w.ID); err == nil && live != nil {
-			w.live = live
-		}
-	}
-	return result, nil
+	w.live = result.Live
+	return result, err
 }
 
 // previewReplace plans to delete an object and create it again, because an immutable field changes. It returns immutable, the
