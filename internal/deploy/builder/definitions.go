@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // Definitions returns the Definitions of the commit or worktree that some documents were read from.
@@ -35,5 +36,24 @@ func (e Expansion) documentFinder() func(unit string) bool {
 			answers[unit] = err == nil && all.Defines(unit)
 		}
 		return answers[unit]
+	}
+}
+
+// mayBePromoted returns the value of desired.Input.MayBePromoted. It is nil unless the build previews documents that only a later promotion
+// releases. Their fromPromotion reads the last promotion instead, which lacks the Units that are new in the source. A name that no document
+// of the source defines remains an error.
+func (e Expansion) mayBePromoted(view *environment.View) func(environment, unit string) bool {
+	b := e.builder
+	isPreview := b.Promoting == nil && (b.Request.Dry || b.Request.NextPromotion)
+	if !isPreview || e.Documents.FromDesiredState || e.Documents.origin == nil {
+		return nil
+	}
+	if policy, err := view.Rules.Policy(); err != nil || !policy.ByPromotion() {
+		return nil
+	}
+	definitions := e.LazyDefinitions()
+	return func(source, unit string) bool {
+		all, err := definitions() // the review of the documents reports this error
+		return err == nil && all.MayDefine(source+":"+unit)
 	}
 }

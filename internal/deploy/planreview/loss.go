@@ -3,6 +3,7 @@ package planreview
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -286,4 +287,20 @@ func (l loss) strandings(redact changeset.Redactor) (sentences []string) {
 		}
 	}
 	return sentences
+}
+
+// serverAdvice returns the sentence with the policy line that exempts the virtual machines of a loss, or nothing. The line keeps the
+// types that are disposable already.
+func (r *Reviewer) serverAdvice(l loss) []string {
+	var types []string
+	for _, lost := range l.resources {
+		if lost.Server && lost.Stranded == "" {
+			types = append(types, lost.Type)
+		}
+	}
+	if len(types) == 0 {
+		return nil
+	}
+	types = slices.Compact(slices.Sorted(slices.Values(append(types, r.policy.Disposable...))))
+	return []string{"If no such server keeps data on its disks, set disposable: [" + strings.Join(types, ", ") + "] in the policy of the Environment."}
 }

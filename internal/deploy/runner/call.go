@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A callReport is the part of a driver's result that is reported.
@@ -279,4 +280,18 @@ func (w *Session) checkClaim(ctx context.Context, t Task, claim driver.Claim) er
 		return err
 	}
 	return w.claims.Check(ctx, t.Unit.Name, t.action, claim, index.FileSystem(), path.Clean(src.Path), t.predecessors(), t.view.State)
+}
+
+// rolloutRules returns the rules by which the driver of a task judges pods.
+func (w *Session) rolloutRules(t Task) driver.RolloutRules {
+	state := t.view.State
+	isLaterCommand := func(name string) bool {
+		other := state.Unit(name)
+		runsScript := other != nil && other.Metadata.Deletion == nil && w.executor.Drivers.Capabilities(other.Kind).RunsFiles
+		return runsScript && slices.ContainsFunc(selection.Desired(state, name).Producers, func(producer string) bool {
+			return state.PresentName(producer) == t.Unit.Name
+		})
+	}
+	return driver.RolloutRules{Policy: w.execution.Rollout, PublicLog: w.executor.PublicLog,
+		CommandFollows: sync.OnceValue(func() bool { return slices.ContainsFunc(state.Names(), isLaterCommand) })}
 }

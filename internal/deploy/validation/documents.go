@@ -9,7 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/placeholder"
 )
 
 // checkFile checks one document that the user named.
@@ -83,4 +85,24 @@ func (v *validation) checkUnit(file string, n *document.Node) (*resource.Authore
 func (v *validation) checkDeployable(u *resource.AuthoredUnit) error {
 	v.checkPlaceholders(u)
 	return errors.Join(CheckDriver(v.drivers, u), v.analyzer.check(u), v.sources.check(u))
+}
+
+// CheckDriver returns an error for a value of a spec that would otherwise fail only when the driver runs.
+func CheckDriver(drivers driver.Registry, u *resource.AuthoredUnit) error {
+	err := driver.CheckOverrides(resource.SettingsOf(u.Spec))
+	if err == nil {
+		err = drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Invalid
+	}
+	var problem *driver.Error
+	if !errors.As(err, &problem) {
+		return err
+	}
+	return u.ErrorAt(problem.Pointer, problem.Detail, problem.Fix)
+}
+
+// checkPlaceholders warns about the example values that create unit wrote, and that the user has not replaced yet.
+func (v *validation) checkPlaceholders(u *resource.AuthoredUnit) {
+	for _, p := range placeholder.Find(u) {
+		v.problems.warn(u.ErrorAt(p.Pointer, fmt.Sprintf("%q is a placeholder from gitopsctr create", p.Text), "replace it with "+p.Meaning))
+	}
 }

@@ -2,6 +2,7 @@ package validation
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -72,5 +74,22 @@ func (v *validation) checkReferences(env *resource.Environment, units map[string
 		for _, err := range desired.CheckEnvironmentReferences(u, env) {
 			v.problems.failOnce(owner, u.LocateErrors(err))
 		}
+	}
+}
+
+// checkParameters warns about the parameters of an Environment that no template of its Stacks declares and no Unit reads. It
+// skips an environment with an unknown template, and one without authored Stacks, such as a preview environment that gets its Stacks
+// from elsewhere.
+func (v *validation) checkParameters(env *resource.Environment, g *unitGraph) {
+	if len(g.templates) == 0 || slices.Contains(g.templates, nil) {
+		return
+	}
+	for _, f := range env.Parameters().Fields() {
+		pointer := "/parameters/" + document.PointerToken(f.Key)
+		if slices.ContainsFunc(g.templates, func(t *stack.Template) bool { return t.Declares(f.Key) }) || g.readsEnvironment(pointer) {
+			continue
+		}
+		v.problems.warn(&document.Error{File: env.File, Line: f.Line, Column: f.Column, Pointer: "/spec" + pointer,
+			Message: fmt.Sprintf("no template of this environment's Stacks declares the parameter %q", f.Key), Fix: "correct the name, or remove it"})
 	}
 }

@@ -2,12 +2,15 @@ package validation
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
@@ -101,4 +104,19 @@ func duplicate(a, b string) error {
 		return &resource.DuplicateRepresentationError{Paths: []string{a, b}}
 	}
 	return &document.Error{File: b, Message: "is named as " + a + " is, and names are of the environment, not of a directory", Fix: "rename one of them"}
+}
+
+// maxSkippedNames limits the number of files that Skipped names.
+const maxSkippedNames = 10
+
+// Skipped returns a message that names the skipped files of dir, which are not documents. It returns "" if there are none.
+func Skipped(dir string, skipped []string) string {
+	if len(skipped) == 0 {
+		return ""
+	}
+	names := slices.Clone(skipped)
+	for i, name := range names {
+		names[i] = fmt.Sprintf("%q", strings.TrimPrefix(name, dir+"/"))
+	}
+	return "not read, since the name of a document ends in .yaml, .yml or .json: " + wording.Some(names, maxSkippedNames)
 }
