@@ -69,8 +69,8 @@ func (op *Operation) restart(a *Applier, r Request) *Applier {
 // Again returns a new Applier for the same request, which has left nothing out yet.
 func (a *Applier) Again() *Applier { return a.op.restart(a, a.Builder.Request) }
 
-// DryCopy returns an Applier of this Operation that builds the same candidates as a, but publishes none. A plan can give it predicted values
-// without affecting a.
+// DryCopy returns an Applier of this Operation that builds the same candidates as a, but publishes none. A plan can give it predicted
+// values without affecting a.
 func (op *Operation) DryCopy(a *Applier, view *environment.View) *Applier {
 	request := a.Builder.Request
 	request.Dry = true
@@ -114,7 +114,8 @@ func (a *Applier) Check(ctx context.Context, view, base *environment.View) (*des
 func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	g, built := a.guards, a.resultOf(c)
 	guards := []func(context.Context, *environment.View, builder.Result) error{
-		g.Promoted, g.NotEmpty, g.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, g.KeepsHotfixes, g.Tested, g.NoRevertedRename, a.covered, a.onlySelected,
+		g.Promoted, g.NotEmpty, g.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, g.KeepsHotfixes, g.Tested,
+		g.NoRevertedRename, a.covered, a.onlySelected,
 	}
 	for _, check := range guards {
 		if err := check(ctx, view, built); err != nil {

@@ -213,7 +213,8 @@ func (p *publication) advanceChain(done publish.Result, err error) error {
 	switch {
 	case protected(err):
 		chain.PushRejected = true
-		p.op.Report.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
+		p.op.Report.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), "+
+			"so %s of the approved change will be proposed with the proof of its approval",
 			view.Refs.Desired, err, chain.LevelText(p.candidate.ChangedUnits())))
 		return nil
 	case done.Revision != "":

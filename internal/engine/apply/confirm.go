@@ -85,7 +85,8 @@ func askBeforeWriting(ctx context.Context, c *operation.Confirmation, view *envi
 }
 
 // askAbout asks the user to confirm an Editor's change, as far as no earlier answer covers it.
-func (op *Operation) askAbout(ctx context.Context, confirmation *operation.Confirmation, view *environment.View, c *publish.Change, e Editor) error {
+func (op *Operation) askAbout(ctx context.Context, confirmation *operation.Confirmation, view *environment.View,
+	c *publish.Change, e Editor) error {
 	confirmation.Operation = report.Operation(c.Operation.Command())
 	act := report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired, Reason: reason.Text(wording.FirstLine(c.Message))}
 	if view.Gated() {

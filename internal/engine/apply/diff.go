@@ -89,6 +89,7 @@ func DocumentDiff(oldName string, old []byte, newName string, next []byte) (text
 	}
 	_, body, _ := strings.Cut(string(out), "\n") // the first line repeats the two names as a command
 	const unknown = "(known after apply)"
-	body = strings.NewReplacer("'"+builder.PlannedBlob+"'", unknown, `"`+builder.PlannedBlob+`"`, unknown, builder.PlannedBlob, unknown).Replace(body)
+	body = strings.NewReplacer("'"+builder.PlannedBlob+"'", unknown, `"`+builder.PlannedBlob+`"`, unknown, builder.PlannedBlob, unknown).
+		Replace(body)
 	return body, true
 }

@@ -49,7 +49,8 @@ func checkApprovedProducers(c *desired.Candidate, merge *gitstate.Snapshot) erro
 		}
 		for _, producer := range c.Unit(name).ExternalProducers() {
 			if blob, pinned := approved[producer]; pinned && blob != current[producer] {
-				return Uncovered("%s reads %s, which was deployed again since %s was proposed", name, producer, report.Abbreviate(merge.Revision()))
+				return Uncovered("%s reads %s, which was deployed again since %s was proposed",
+					name, producer, report.Abbreviate(merge.Revision()))
 			}
 		}
 	}

@@ -96,8 +96,8 @@ func (a *Applier) declaresAll(units []string) bool {
 	return !slices.ContainsFunc(units, isUndeclared)
 }
 
-// HoldEffect predicts what the holds of a view do to the Applier's request. It asks the guard of the real run about its first candidate, and
-// about the later dependency levels. It does not change the Applier.
+// HoldEffect predicts what the holds of a view do to the Applier's request. It asks the guard of the real run about its first candidate,
+// and about the later dependency levels. It does not change the Applier.
 func (a *Applier) HoldEffect(ctx context.Context, view *environment.View) (guard.HoldEffect, error) {
 	if len(view.Holds) == 0 {
 		return guard.HoldEffect{}, nil

@@ -171,9 +171,11 @@ func (p *publication) reportLocked() {
 			result := lock.Pruning.Block(report.UnitResult{Unit: name})
 			p.op.Report.Emit(report.UnitFinished{Result: result})
 		case lock.Dependency != "":
-			p.op.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency).AsWarning())
+			p.op.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s",
+				name, lock.Dependency).AsWarning())
 		default:
-			p.op.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason).AsWarning())
+			p.op.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s",
+				name, lock.Reason).AsWarning())
 		}
 		p.applier.log.locks[name] = true
 	}

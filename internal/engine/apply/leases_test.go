@@ -12,7 +12,8 @@ func TestEditedUnits(t *testing.T) {
 	t.Parallel()
 	var edits []gitstate.Edit
 	for _, path := range []string{
-		"units/net.yaml", "units/core/db.json", ".gitopsctr/cleanup/units/old.yml", "materialized/app/a.yaml", ".gitopsctr/transition-blocks.json", "units/net.json", "stacks/core.yaml",
+		"units/net.yaml", "units/core/db.json", ".gitopsctr/cleanup/units/old.yml", "materialized/app/a.yaml",
+		".gitopsctr/transition-blocks.json", "units/net.json", "stacks/core.yaml",
 	} {
 		edits = append(edits, gitstate.Edit{Path: path})
 	}

@@ -72,7 +72,8 @@ func (p *publication) reinstate(ctx context.Context, view *environment.View, bas
 	}
 	// The push may have succeeded despite its error, or another run may have published meanwhile. Those Units stay free.
 	earlier := p.lifted
-	changed := slices.DeleteFunc(observed.ChangedUnits(base, view.Desired), func(name string) bool { return view.Origins().Hold(name).Frozen() })
+	isFrozen := func(name string) bool { return view.Origins().Hold(name).Frozen() }
+	changed := slices.DeleteFunc(observed.ChangedUnits(base, view.Desired), isFrozen)
 	if len(changed) > 0 {
 		earlier = earlier.After(holds.Lift{IDs: earlier.IDs(), Units: changed})
 	}
@@ -80,7 +81,8 @@ func (p *publication) reinstate(ctx context.Context, view *environment.View, bas
 		return view, err
 	}
 	for _, h := range earlier {
-		p.op.Report.Emit(report.Notef("HELD", "the hold on %s (%s) is in force again, because the change was not published", view.Environment, h.Reason))
+		p.op.Report.Emit(report.Notef("HELD", "the hold on %s (%s) is in force again, because the change was not published",
+			view.Environment, h.Reason))
 	}
 	return view.WithCurrentHolds(ctx)
 }

@@ -41,7 +41,8 @@ func (op *Operation) Lifted(ctx context.Context, view *environment.View, lift ho
 func (l *LiftedUnits) frees(unit string) bool { return slices.Contains(l.units, unit) }
 
 // ReintroductionsAfter returns the rolled-back releases that a candidate gives to the Units of a lift.
-func (op *Operation) ReintroductionsAfter(ctx context.Context, view *environment.View, l *LiftedUnits, c *desired.Candidate) ([]Reintroduction, error) {
+func (op *Operation) ReintroductionsAfter(ctx context.Context, view *environment.View, l *LiftedUnits,
+	c *desired.Candidate) ([]Reintroduction, error) {
 	files := op.Builder.NewComparer()
 	past := history.New(op.Environments.Store, view.State, view.Cache)
 	tracer := sourceenv.Reader{Store: op.Environments.Store}.NewTracer()
@@ -53,7 +54,8 @@ func (op *Operation) ReintroductionsAfter(ctx context.Context, view *environment
 		recall := sourceenv.Recall{Tracer: tracer, Files: files, View: view, Rollback: rollback, Unit: unit}
 		return recall.Rebuilds(ctx, []sourceenv.Files{{Name: unit, Inputs: inputs.OfDesired(view.Environment, next)}})
 	}
-	returns, err := past.Returning(ctx, l.rollbacks, history.PendingChange{Candidate: c, Includes: l.frees, Files: files, Rebuilds: rebuilds,
+	returns, err := past.Returning(ctx, l.rollbacks, history.PendingChange{Candidate: c, Includes: l.frees,
+		Files: files, Rebuilds: rebuilds,
 		Settings: func(_ string, u inputs.Unit) inputs.Settings { return files.OwnSettings(ctx, u) }})
 	return Reintroductions(view.Environment, returns), err
 }

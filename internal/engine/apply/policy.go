@@ -67,7 +67,8 @@ func (op *Operation) ReportPolicy(ctx context.Context, rep operation.Reporter, v
 	}
 	continuesPromotion := policy.ByPromotion() && a != nil && a.Documents().FromDesiredState
 	if effects.AwaitsPromotion = continuesPromotion && op.HasUnpromotedEdits(ctx, view, revision); effects.AwaitsPromotion {
-		e := report.Explain("`%s` changes by promotion: edits to its documents and source files take effect with the next promote", s.Environment)
+		e := report.Explain("`%s` changes by promotion: edits to its documents and source files take effect with the next promote",
+			s.Environment)
 		effects.Problems = append(effects.Problems, rep.Problem(report.Notice, e.OmittedFromPages().Note("NOTE")))
 	}
 	return effects, nil

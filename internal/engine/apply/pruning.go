@@ -51,13 +51,15 @@ func (all Prunings) Refusal(op publish.Operation, environment string) error {
 	for _, p := range all { // the next run needs the given codes again
 		codes = append(codes, p.Approval.Code)
 	}
-	e, approval := report.Explain("these manifests need an approval, so none of this change is deployed").Quoting(objections...), strings.Join(codes, ",")
+	e := report.Explain("these manifests need an approval, so none of this change is deployed").Quoting(objections...)
+	approval := strings.Join(codes, ",")
 	if op == publish.Promote || op == publish.RollBack {
 		return e.Advising("to approve these losses, repeat the run with %s, set to `%s`", report.Option("approve"), approval).
 			Hinting("on the command line, that option needs --converge").Err()
 	}
 	// apply takes no code, and the progress of Stacks reads no documents.
-	converge := remedy.Remedy{Operation: remedy.Converge, Environment: environment, Approval: approval, Resumes: op == publish.StackProgress}
+	converge := remedy.Remedy{Operation: remedy.Converge, Environment: environment, Approval: approval,
+		Resumes: op == publish.StackProgress}
 	return e.Offering(converge.To(remedy.ApproveLosses)).Err()
 }
 

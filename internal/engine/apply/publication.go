@@ -82,7 +82,8 @@ func (p *publication) run(ctx context.Context, view *environment.View) (publish.
 	}
 	a.Observe(done.View)
 	p.reportLocked()
-	p.op.ReportApproved(slices.DeleteFunc(p.prunings, func(pruning *planreview.Pruning) bool { return p.locked.has(pruning.Approval.Unit) }))
+	isLocked := func(pruning *planreview.Pruning) bool { return p.locked.has(pruning.Approval.Unit) }
+	p.op.ReportApproved(slices.DeleteFunc(p.prunings, isLocked))
 	return done, nil
 }
 

@@ -60,17 +60,21 @@ func (p *publication) withCoverage(ctx context.Context, view *environment.View, 
 		}
 	}
 	slices.SortStableFunc(text.Units, func(a, b report.ProposedUnit) int { return a.Level - b.Level })
-	text.Next = fmt.Sprintf("Merging this approves the whole change, all %d levels of it. The converge after the merge publishes each level without another review when its inputs are available, "+
+	text.Next = fmt.Sprintf("Merging this approves the whole change, all %d levels of it. "+
+		"The converge after the merge publishes each level without another review when its inputs are available, "+
 		"as long as nothing else differs from these documents. No driver has run for this proposal.", len(levels))
 	return text, nil
 }
 
 // withProof returns the text of a pull request for some Units of a chain, with the approving merge.
 func withProof(text report.Proposal, on *Chain, units []string) report.Proposal {
-	text.Lead = fmt.Sprintf("This is %s of a change that was approved as a whole. It is built from the same documents, and only adds values that were unknown then: "+
-		"gitopsctr replayed the approved proposal to verify that. The branch rejects direct pushes, so merge this manually or automatically.", on.LevelText(units))
+	text.Lead = fmt.Sprintf("This is %s of a change that was approved as a whole. "+
+		"It is built from the same documents, and only adds values that were unknown then: "+
+		"gitopsctr replayed the approved proposal to verify that. The branch rejects direct pushes, so merge this manually or automatically.",
+		on.LevelText(units))
 	text.Facts = append([]report.Fact{{Name: "Approved by the merge", Value: on.Merge.Revision()}}, text.Facts...)
-	text.Next = "The converge after the merge continues with the next level. As a required check, gitopsctr check-candidate repeats the verification."
+	text.Next = "The converge after the merge continues with the next level. " +
+		"As a required check, gitopsctr check-candidate repeats the verification."
 	return text
 }
 
@@ -87,7 +91,8 @@ func (nothingAssumed) Assume(*expression.Reference) (expression.Evidence, bool) 
 func (p *publication) proposal(_ context.Context, view *environment.View, c *desired.Candidate) (string, report.Proposal, error) {
 	a := p.applier
 	source := cmp.Or(a.Documents().Revision, "none: built from a worktree or from the desired Stacks")
-	next := fmt.Sprintf("Merging this is the deployment decision. %s has to be reconciled after the merge: run converge for it. No driver has run for this proposal.", a.Scope.Environment)
+	next := fmt.Sprintf("Merging this is the deployment decision. %s has to be reconciled after the merge: "+
+		"run converge for it. No driver has run for this proposal.", a.Scope.Environment)
 	var waiting []string
 	for _, d := range c.Waiting() {
 		if d.Disposition != desired.Untouched {

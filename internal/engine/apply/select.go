@@ -49,7 +49,8 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	// The expansion fails if a selected template has new parameters, which its unselected Stacks on the desired branch do not
 	// fit. Those Stacks have to change with the template, so their documents are put back.
 	if selected, err := a.Expand(ctx, view); err != nil {
-		a.use(selected.WithStacks(slices.DeleteFunc(slices.Clone(all.Stacks), func(s desired.StackInput) bool { return !hasTemplateOf(selected, s) })))
+		isUnaffected := func(s desired.StackInput) bool { return !hasTemplateOf(selected, s) }
+		a.use(selected.WithStacks(slices.DeleteFunc(slices.Clone(all.Stacks), isUnaffected)))
 	}
 	return nil
 }
@@ -96,7 +97,8 @@ func (a *Applier) onlySelected(_ context.Context, view *environment.View, built 
 	}
 	others := slices.DeleteFunc(changed, func(name string) bool {
 		_, selected := slices.BinarySearch(a.selected, name)
-		inSelectedStack := slices.ContainsFunc(a.selected, func(unit string) bool { return resource.StackOf(unit) == resource.StackOf(name) })
+		sharesStack := func(unit string) bool { return resource.StackOf(unit) == resource.StackOf(name) }
+		inSelectedStack := slices.ContainsFunc(a.selected, sharesStack)
 		if a.LeavesOut(name) || (inSelectedStack && !view.Gated()) {
 			return true
 		}

@@ -30,7 +30,8 @@ func (op *Operation) Unfinished(ctx context.Context, view *environment.View) ([]
 }
 
 // Waiting returns a candidate with the next documents of the Units that wait for a producer, whose desired documents are still the old
-// ones. It returns nil if none waits, or if the candidate cannot be built. A converge reports that error, and it must not prevent a rollback.
+// ones. It returns nil if none waits, or if the candidate cannot be built. A converge reports that error, and it must not prevent a
+// rollback.
 func (op *Operation) Waiting(ctx context.Context, view *environment.View) (trial *desired.Candidate) {
 	if len(view.State.Blocks) == 0 {
 		return nil

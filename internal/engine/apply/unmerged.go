@@ -82,7 +82,8 @@ func contentsOf(s *environment.Scope, in *builder.Documents, sources sourceenv.R
 		// A commit that the document names is its author's choice.
 		hasOwnFiles := d.Unit != nil && d.Unit.Source() != nil && !d.FixedSource
 		if contents[d.Name()] != nil && hasOwnFiles {
-			own := sourceenv.Files{Name: d.Name(), Inputs: inputs.OfAuthored(s.Environment, d.Unit).At(cmp.Or(d.SourceRevision(), revision))}
+			own := sourceenv.Files{Name: d.Name(),
+				Inputs: inputs.OfAuthored(s.Environment, d.Unit).At(cmp.Or(d.SourceRevision(), revision))}
 			contents[d.Name()] = append(contents[d.Name()], own.Content(files))
 		}
 	}
@@ -109,7 +110,8 @@ func UnmergedNotes(branch string, lacking map[string]string) (notes []report.Not
 		}
 	}
 	for _, commits := range slices.Sorted(maps.Keys(units)) {
-		notes = append(notes, report.Explain("`%s` lacks commits of %s", branch, report.Names(units[commits])).Quoting(commits).Note("UNMERGED"))
+		e := report.Explain("`%s` lacks commits of %s", branch, report.Names(units[commits])).Quoting(commits)
+		notes = append(notes, e.Note("UNMERGED"))
 	}
 	return notes
 }

@@ -20,7 +20,8 @@ import (
 
 // preview describes a draft for the approver of its job: the services, their releases, and the files and fields that return.
 func (s *steps) preview(ctx context.Context, view *environment.View, d draft) *report.RollbackPreview {
-	p := &report.RollbackPreview{Target: d.restoration.states.target.Revision(), Reason: s.request.Reason, Publishes: len(d.change.Edits) > 0}
+	p := &report.RollbackPreview{Target: d.restoration.states.target.Revision(), Reason: s.request.Reason,
+		Publishes: len(d.change.Edits) > 0}
 	action := report.EffectDeploy
 	if view.Gated() {
 		action = report.EffectPropose
@@ -65,7 +66,8 @@ func (s *steps) releaseSteps(ctx context.Context, namer *releasenotes.Namer, vie
 		if from == nil || to == nil {
 			continue
 		}
-		step := report.ReleaseStep{Unit: name, From: namer.Name(ctx, history.VersionOf(from.Unit)), To: namer.Name(ctx, history.VersionOf(to.Unit)),
+		step := report.ReleaseStep{Unit: name, From: namer.Name(ctx, history.VersionOf(from.Unit)),
+			To:       namer.Name(ctx, history.VersionOf(to.Unit)),
 			Released: s.releaseTime(ctx, before, name), Begun: s.repeats != nil}
 		// Each environment that builds an image has its own digest. The step of the image's Unit stands for it.
 		if slices.ContainsFunc(selection.Desired(d.after.State, name).Artifacts, d.restoration.units.has) {
@@ -102,7 +104,8 @@ func (op *Operation) effectIDs(ctx context.Context, view, after *environment.Vie
 			restored = after.Origins().References(ctx, u)
 		}
 		from := func(now history.Version, read references.Record) operation.EffectID {
-			outputs := slices.DeleteFunc(slices.Concat(read, restored), func(ref *expression.Reference) bool { return ref.Kind != expression.FromReceipt })
+			isNoOutput := func(ref *expression.Reference) bool { return ref.Kind != expression.FromReceipt }
+			outputs := slices.DeleteFunc(slices.Concat(read, restored), isNoOutput)
 			return operation.ChangeID(name, now, then, outputs)
 		}
 		ids = append(ids, from(history.Next(view, nil, name)))

@@ -73,7 +73,8 @@ func checkKind(now, then *observed.Unit, why string) error {
 	}
 	return report.Explain("Unit `%s` is of kind %s now and was of kind %s then: a rollback would orphan its current resources",
 		then.Name, now.Kind, then.Kind).
-		Quoting(why).Advising("revert its document and `converge`, which deletes the present one first, or roll back other Units with %s", report.Option("unit")).Err()
+		Quoting(why).
+		Advising("revert its document and `converge`, which deletes the present one first, or roll back other Units with %s", report.Option("unit")).Err()
 }
 
 // checkReturns refuses to bring back a marked Unit that is already torn down. Its deletion must be finalized first.
@@ -106,7 +107,8 @@ func checkInventory(state *observed.State, units []string) error {
 		case u.HasReferences():
 			return fmt.Errorf("%s has the Unit %s with an unresolved reference; choose another revision", at, name)
 		case source != nil && source.DriverVersion != 0 && source.DriverVersion != int64(kind.DriverVersion):
-			return fmt.Errorf("%s has the Unit %s for version %d of the driver %s, and this program has version %d; use a program that has it, or choose another revision",
+			return fmt.Errorf("%s has the Unit %s for version %d of the driver %s, and this program has version %d; "+
+				"use a program that has it, or choose another revision",
 				at, name, source.DriverVersion, kind.Driver, kind.DriverVersion)
 		}
 		if err := state.Desired.CheckPayload(state.Unit(name)); err != nil {
@@ -188,6 +190,7 @@ func (r *Restoration) checkMovedObjects() error {
 	if !slices.ContainsFunc(givers, isDeleted) { // only a full rollback brings a Unit back
 		together.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.requested, givers))))
 	}
-	return report.Explain("this rollback would publish manifests without an object that ran before the release, so their controller would prune it").
+	return report.Explain("this rollback would publish manifests without an object that ran before the release, " +
+		"so their controller would prune it").
 		Quoting(moves...).Offering(together).Err()
 }

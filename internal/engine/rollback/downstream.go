@@ -54,7 +54,8 @@ func promotedFrom(view *environment.View) []string {
 }
 
 // explainDownstream returns the warning about one promoted environment, or nil.
-func (op *Operation) explainDownstream(ctx context.Context, d draft, promoted *environment.View, reason string) (*report.Explanation, error) {
+func (op *Operation) explainDownstream(ctx context.Context, d draft, promoted *environment.View,
+	reason string) (*report.Explanation, error) {
 	if promoted.Desired.Revision() == "" {
 		return nil, nil
 	}
@@ -91,7 +92,8 @@ func (op *Operation) rolledBack(ctx context.Context, d draft) (r sourceenv.Rolle
 
 // earlierRelease returns the desired commit with the previous release of some promoted Units. It returns "" if that has withdrawn
 // changes too, or if a rollback to it would be refused.
-func (op *Operation) earlierRelease(ctx context.Context, rolledBack sourceenv.RolledBack, promoted *environment.View, units []string) string {
+func (op *Operation) earlierRelease(ctx context.Context, rolledBack sourceenv.RolledBack, promoted *environment.View,
+	units []string) string {
 	previous, err := releaselookup.Search{Reader: op.Apply.Builder.Trial(), View: promoted, Names: units}.Previous(ctx)
 	if err != nil {
 		return ""

@@ -38,7 +38,8 @@ func (h *holdPlacer) place(ctx context.Context, view *environment.View, r *Resto
 		hold.Tree = tree.ID()
 		when = "when the rollback is merged, "
 	}
-	intact := slices.ContainsFunc(view.Holds, func(own holds.Hold) bool { return own.ID() == hold.ID() && slices.Equal(own.Units, hold.Units) })
+	isSame := func(own holds.Hold) bool { return own.ID() == hold.ID() && slices.Equal(own.Units, hold.Units) }
+	intact := slices.ContainsFunc(view.Holds, isSame)
 	if h.placed == hold.ID() && (view.Gated() || intact) {
 		return nil
 	}

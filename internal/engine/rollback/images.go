@@ -135,7 +135,8 @@ func takesNewBuild(restored *observed.State, unit string, producers []string) bo
 }
 
 // restores reports whether one of the producers would publish the digest of an image. After an error that is unknown.
-func (c imageCheck) restores(ctx context.Context, view *environment.View, restored *observed.State, producers []string, uri string) (bool, error) {
+func (c imageCheck) restores(ctx context.Context, view *environment.View, restored *observed.State, producers []string,
+	uri string) (bool, error) {
 	var errs []error
 	for _, name := range producers {
 		blob := restored.Unit(name).Blob

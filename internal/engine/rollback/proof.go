@@ -22,7 +22,8 @@ import (
 type undeployedError struct{ target, observedRef, unit string }
 
 func (e *undeployedError) Error() string {
-	return fmt.Sprintf("the desired state %s was never fully deployed: no commit of %s holds Receipts for all of its Units (missing first: %s); "+
+	return fmt.Sprintf("the desired state %s was never fully deployed: "+
+		"no commit of %s holds Receipts for all of its Units (missing first: %s); "+
 		"choose a revision that history --complete lists for your selection", report.Abbreviate(e.target), e.observedRef, e.unit)
 }
 
@@ -98,5 +99,6 @@ func (p prover) prove(ctx context.Context, units []string) (string, error) {
 	if found.Commit != nil {
 		return found.Commit.Revision(), nil
 	}
-	return "", &undeployedError{target: p.target.Desired.Revision, observedRef: p.view.Refs.Observed, unit: cmp.Or(found.Missing, reconciled[0])}
+	return "", &undeployedError{target: p.target.Desired.Revision, observedRef: p.view.Refs.Observed,
+		unit: cmp.Or(found.Missing, reconciled[0])}
 }

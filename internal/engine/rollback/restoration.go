@@ -72,8 +72,8 @@ type RecordedRollback struct {
 	Restored []string
 }
 
-// Replay returns the edits of a recorded rollback. Package changegate compares them with a candidate. Leases are not checked, because they do
-// not affect the edits.
+// Replay returns the edits of a recorded rollback. Package changegate compares them with a candidate. Leases are not checked, because they
+// do not affect the edits.
 func (m Preparer) Replay(ctx context.Context, view *environment.View, recorded RecordedRollback) ([]gitstate.Edit, error) {
 	r, err := m.choose(ctx, view, recorded.Selection, lockTable{}, &recorded)
 	if err != nil {
@@ -129,7 +129,8 @@ func (r *Restoration) Change() (*publish.Change, error) {
 		}
 	}
 	slices.Sort(changed)
-	return &publish.Change{Operation: publish.RollBack, Context: r.Provenance(), Message: r.message().String(), Edits: edits, Units: changed}, nil
+	return &publish.Change{Operation: publish.RollBack, Context: r.Provenance(), Message: r.message().String(),
+		Edits: edits, Units: changed}, nil
 }
 
 // deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.

@@ -46,7 +46,8 @@ type Previewer interface {
 	// PossibleActions lists its actions for some Units.
 	PossibleActions(view *environment.View, next *observed.State, selection workset.Selection) ([]report.PlannedAction, error)
 	// PlanActions plans them. A Unit whose plan fails is listed as such.
-	PlanActions(ctx context.Context, view, after *environment.View, acts []report.PlannedAction) ([]report.UnitResult, *planreview.Shown, error)
+	PlanActions(ctx context.Context, view, after *environment.View,
+		acts []report.PlannedAction) ([]report.UnitResult, *planreview.Shown, error)
 }
 
 // A Request asks to publish an earlier desired state again, whole or for some Units.

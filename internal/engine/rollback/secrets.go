@@ -86,7 +86,8 @@ func (s olderSecrets) warning(view *environment.View, unit string) *report.Expla
 	if len(s[unit]) == 0 {
 		return nil
 	}
-	e := report.Explain("the rollback restores older SOPS secrets from %s", report.AllNames(s[unit])).Advising("check that they are still valid")
+	e := report.Explain("the rollback restores older SOPS secrets from %s", report.AllNames(s[unit])).
+		Advising("check that they are still valid")
 	if !view.Promotions().Proven() {
 		return e
 	}

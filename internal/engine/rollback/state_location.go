@@ -38,7 +38,8 @@ func (op *Operation) checkState(ctx context.Context, r *Restoration, name string
 		then.Shown += " at " + then.Location[part]
 		now.Shown += " at " + now.Location[part]
 	}
-	return report.Explain("cannot roll back `%s`", name).Quoting("it would return to "+then.Shown+", but its resources are now in "+now.Shown).
+	return report.Explain("cannot roll back `%s`", name).
+		Quoting("it would return to "+then.Shown+", but its resources are now in "+now.Shown).
 		Advising("revert the bad change in the source, ship a hotfix, or roll back other Units with %s", report.Option("unit")).Err()
 }
 

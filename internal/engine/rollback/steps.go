@@ -144,7 +144,8 @@ func (s *steps) checkedDraft(ctx context.Context, view *environment.View) (draft
 }
 
 // checkedPrunings returns the losses of a direct publication. Unless the request only previews, it refuses those that lack an approval.
-func (s *steps) checkedPrunings(ctx context.Context, view *environment.View, restored *observed.State) (prunings apply.Prunings, err error) {
+func (s *steps) checkedPrunings(ctx context.Context, view *environment.View,
+	restored *observed.State) (prunings apply.Prunings, err error) {
 	if view.Gated() {
 		return nil, nil
 	}

@@ -83,7 +83,8 @@ func (op *Operation) SuggestFix(ctx context.Context, t environment.Target, deplo
 		return nil
 	}
 	if unchanged := fix.Unchanged(deployed); len(unchanged) > 0 {
-		op.Report.Emit(report.Notef("NOTE", "the faulty release still runs in %s, where the rollback has changed nothing", wording.Some(unchanged, 5)))
+		op.Report.Emit(report.Notef("NOTE", "the faulty release still runs in %s, where the rollback has changed nothing",
+			wording.Some(unchanged, 5)))
 	}
 	if slices.ContainsFunc(report.Matching(deployed, report.UnitResult.FailedToApply), fix.Has) {
 		op.Report.Emit(report.Notef("NEXT", "to try the rollback again: %s", fix.Retry.Command()))
@@ -105,7 +106,8 @@ func (op *Operation) SuggestEarlier(ctx context.Context, restored []string, depl
 
 // ofFailedRollback returns the rollback for SuggestEarlier, or nil.
 func (op *Operation) ofFailedRollback(ctx context.Context, restored []string, deployed report.Run) *remedy.Remedy {
-	failed := slices.DeleteFunc(report.Matching(deployed, report.UnitResult.FailedToApply), func(name string) bool { return !slices.Contains(restored, name) })
+	failed := report.Matching(deployed, report.UnitResult.FailedToApply)
+	failed = slices.DeleteFunc(failed, func(name string) bool { return !slices.Contains(restored, name) })
 	if len(failed) == 0 || deployed.LeftUnsavedState() {
 		return nil
 	}

@@ -185,8 +185,9 @@ func (op *Operation) noTarget(ctx context.Context, r Request) error {
 	if len(targets) == 0 {
 		return &operation.NoTargetError{Listing: fmt.Sprintf("; %s has no earlier state in which %s worked", r.Environment, units)}
 	}
-	return &operation.NoTargetError{Targets: targets, Listing: fmt.Sprintf("; the states of %s in which %s worked:\n", r.Environment, units),
-		Table: op.Runner.Masker.String(releasenotes.HistoryTable(asReleases(targets), op.Report.Now()))}
+	return &operation.NoTargetError{Targets: targets,
+		Listing: fmt.Sprintf("; the states of %s in which %s worked:\n", r.Environment, units),
+		Table:   op.Runner.Masker.String(releasenotes.HistoryTable(asReleases(targets), op.Report.Now()))}
 }
 
 // A row is one entry in the list of rollback targets.

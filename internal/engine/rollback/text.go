@@ -86,7 +86,8 @@ func restoreActions(units []string, changes map[string][]report.UnitChange) (act
 			named = append(named, change.Named().Description())
 		}
 		changed := reason.Text(cmp.Or(wording.Some(parts, maxChanges), "same files and settings"))
-		actions = append(actions, report.PlannedAction{Verb: report.WillRestore, On: name, Reason: changed, Brief: wording.Some(named, maxChanges)})
+		actions = append(actions, report.PlannedAction{Verb: report.WillRestore, On: name, Reason: changed,
+			Brief: wording.Some(named, maxChanges)})
 	}
 	return actions
 }
