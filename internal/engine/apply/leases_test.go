@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 func TestEditedUnits(t *testing.T) {
@@ -19,5 +20,15 @@ func TestEditedUnits(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"core/db", "net", "old"}, editedUnits(edits)); diff != "" {
 		t.Errorf("Units (-want +got):\n%s", diff)
+	}
+}
+
+func TestLocksRename(t *testing.T) {
+	t.Parallel()
+	moves := map[string]string{"old": "new"}
+	for locked, want := range map[string]bool{"old": true, "new": true, "other": false} {
+		if got := (lockSet{locked: {Outcome: report.Locked}}).locksRename(moves); got != want {
+			t.Errorf("with a lock on %s: want %t, got %t", locked, want, got)
+		}
 	}
 }
