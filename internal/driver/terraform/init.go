@@ -22,7 +22,7 @@ import (
 func (s *session) init(ctx context.Context, via *cli, extra []string) error {
 	output, err := s.installPins(ctx, extra)
 	if err == nil {
-		output, err = via.runInit(ctx, s.driver, slices.Concat(extra, s.pinning.initFlags()))
+		output, err = via.runInit(ctx, s.driver, slices.Concat(extra, s.pins.InitFlags()))
 	}
 	if err != nil {
 		readsVariables := via.tool.Product == tools.OpenTofu || via.module.Constants

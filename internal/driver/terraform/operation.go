@@ -84,5 +84,5 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	default:
 		err = u.Checkout.WithGit(ctx, driver.GitInParent, func() error { return s.directly(ctx, run) })
 	}
-	return result, explainDownload(s.pinning.markRejection(err))
+	return result, explainDownload(s.markRejection(err))
 }

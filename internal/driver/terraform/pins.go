@@ -1,192 +1,150 @@
 package terraform
 
 import (
-	"cmp"
 	"context"
-	"maps"
+	"errors"
+	"fmt"
+	"io"
 	"slices"
+	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/pins"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/planerrors"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
-
-// A pinning installs the versions of driver.Unit.Pins in the working directory of one session, and then checks what init has made of them.
-//
-// Terraform has no lock file for modules, but init keeps an installed module if it has the source of its call and meets its constraint. So
-// the tool first downloads the newest modules, and those that differ from their pins are exchanged (pin_modules.go). Providers are added to
-// the lock file (pin_providers.go).
-type pinning struct {
-	cli *cli
-	// download is set if the root module is remote.
-	download *tgrun.Download
-	pins     driver.Pins
-
-	// exchanges has the attempt for each module that differed from its pin, by the path of its call.
-	exchanges map[string]exchange
-	// newestCommits has the commit that the tool has cloned for each download. It gives further calls a copy without the repository.
-	newestCommits map[string]string
-	// locksProviders is set if pins were added to the lock file.
-	locksProviders bool
-	// resolved is the last report, or nil.
-	resolved *driver.Resolved
-}
-
-// An exchange is the attempt to replace a module with its pinned version.
-type exchange struct {
-	pinned, newest records.ModuleVersion
-	// failure is the reason why the newest version stays, or "".
-	failure string
-}
 
 // installPins prepares the working directory for the session's first init. extra holds Terragrunt's arguments for init. After an error, it
 // returns the output of the tool.
 func (s *session) installPins(ctx context.Context, extra []string) (output string, err error) {
-	if s.pinning != nil {
+	if s.pins != nil {
 		return "", nil
 	}
-	p := &pinning{cli: s.cli, download: s.download, exchanges: map[string]exchange{}, newestCommits: map[string]string{}}
+	var wanted driver.Pins
 	if s.unit.Pins != nil {
-		if p.pins, err = s.unit.Pins(); err != nil {
+		if wanted, err = s.unit.Pins(); err != nil {
 			return "", err
 		}
 	}
-	if p.pinsModules() {
+	installer := pins.NewInstaller(wanted, s.download)
+	if installer.PinsModules() {
 		if err := s.cli.detectEarlyVariables(ctx, s.driver.tools); err != nil {
 			return "", err
 		}
-		if output, err := p.installModules(ctx, tgrun.ParseArguments(extra).Variables); err != nil {
+		output, err := installer.InstallModules(ctx, s.cli.workdir(), newModuleGetter(s.cli, tgrun.ParseArguments(extra).Variables))
+		_, _ = io.WriteString(s.unit.Log, output)
+		if err != nil {
 			return output, err
 		}
 	}
 	// A remote root module has its own lock file, so that is edited after the exchange.
-	if p.locksProviders, err = p.lockProviders(slices.Concat(cliArgs(s.cli.env, "init"), extra)); err != nil {
+	if err := installer.LockProviders(s.cli.workdir(), slices.Concat(cliArgs(s.cli.env, "init"), extra)); err != nil {
 		return "", &driver.Error{Op: "pin the providers", Err: err}
 	}
-	s.pinning = p
+	s.pins = installer
 	return "", nil
 }
 
-func (p *pinning) pinsModules() bool { return len(p.pins.Modules)+len(p.pins.Fallback) > 0 }
-
-// initFlags returns the flags with which init keeps the pinned versions, also if the job asks for an upgrade.
-func (p *pinning) initFlags() []string {
-	if !p.pinsModules() && !p.locksProviders {
-		return nil
-	}
-	return []string{"-upgrade=false"}
-}
-
-// installed returns the remote modules of the working directory, each with its commit if it is from Git.
-func (p *pinning) installed() (map[string]remoteModule, error) {
-	modules, err := p.cli.remoteModules(p.download)
-	downloadOf := func(m remoteModule) string { return config.ParseSourceAddress(m.source).Download().String() }
-	for path, m := range modules {
-		if m.Commit != "" && !p.replaced(path) {
-			p.newestCommits[downloadOf(m)] = m.Commit
-		}
-	}
-	for path, m := range modules {
-		if pinned := p.exchanges[path].pinned; p.replaced(path) && m.Version == pinned.Version {
-			m.Commit = cmp.Or(m.Commit, pinned.Commit)
-		}
-		m.Commit = cmp.Or(m.Commit, p.newestCommits[downloadOf(m)])
-		modules[path] = m
-	}
-	return modules, err
-}
-
-// replaced reports whether a module was exchanged for its pinned version.
-func (p *pinning) replaced(path string) bool {
-	e, tried := p.exchanges[path]
-	return tried && e.failure == ""
-}
-
-// pinOf returns the pin of an installed module. A pin that does not say which call it is for holds only if the callers have theirs.
-func (p *pinning) pinOf(path string, m remoteModule) (records.ModuleVersion, bool) {
-	pin, found := p.pins.Module(path, m.Call)
-	for caller, e := range p.exchanges {
-		if pin.Call == "" && e.failure != "" && isCaller(caller, path) {
-			return pin, false
-		}
-	}
-	return pin, found
-}
-
-// isSameModule compares an installed module with its pin. One commit can have several digests, because that of a root module leaves out
-// the files that Terragrunt adds for a unit.
-func isSameModule(m, pin records.ModuleVersion) bool {
-	return m.Version == pin.Version || (pin.Commit != "" && m.Commit == pin.Commit)
-}
-
-// resolve describes what init has installed. It reads the modules again, because init is free to replace them.
-func (p *pinning) resolve() driver.Resolved {
-	r := driver.Resolved{Versions: records.Versions{Providers: p.cli.lockedProviders()}}
-	modules, err := p.installed()
-	if err != nil {
-		p.cli.note("The versions of the modules are not recorded: " + err.Error())
-	}
-	if len(p.pins.Modules) > 0 && (err != nil || p.cli.unlistedCall() != "") {
-		for _, path := range slices.Sorted(maps.Keys(p.pins.Modules)) {
-			r.Missed = append(r.Missed, driver.ModuleDifference{Path: path, Pinned: p.pins.Modules[path], Cause: "the tool's list of modules cannot be read"})
-		}
-		return r
-	}
-	if len(modules) > 0 {
-		r.Modules = map[string]records.ModuleVersion{}
-	}
-	for _, path := range slices.Sorted(maps.Keys(modules)) {
-		m, e := modules[path], p.exchanges[path]
-		r.Modules[path] = m.ModuleVersion
-		pin, isPinned := p.pinOf(path, m)
-		switch {
-		case !isPinned:
-		case m.isExact || isSameModule(m.ModuleVersion, pin):
-			if p.replaced(path) && !isSameModule(e.newest, pin) {
-				r.Older = append(r.Older, driver.ModuleDifference{Path: path, Pinned: pin, Newest: e.newest})
-			}
-		case p.replaced(path) && m.constraint == config.ComputedConstraint: // a variable gives this run another constraint
-		default:
-			cause := cmp.Or(e.failure, "init has not kept it")
-			r.Missed = append(r.Missed, driver.ModuleDifference{Path: path, Pinned: pin, Newest: m.ModuleVersion, Cause: cause})
-		}
-	}
-	return r
+func (c *cli) workdir() pins.Workdir {
+	return pins.Workdir{Dir: c.dir, DataDir: c.dataDir(), Env: c.env, Tofu: c.tool.Product == tools.OpenTofu, Mask: c.options.Mask,
+		Note: c.note}
 }
 
 // reportResolved passes the versions that init has installed to the controller, which may refuse them. Only a session's first init counts,
 // because hooks and plans may write into the directories of modules afterwards.
 func (s *session) reportResolved() error {
-	if s.unit.OnResolved == nil || s.pinning.resolved != nil {
+	if s.unit.OnResolved == nil || s.resolved != nil {
 		return nil
 	}
-	return s.submitVersions(s.pinning.resolve())
+	return s.submitVersions(s.pins.Resolve(s.cli.workdir()))
 }
 
-// reportRemoteRun corrects that report after a plan on HCP Terraform, which installs the modules itself and so takes the newest.
+// reportRemoteRun corrects that report after a plan on HCP Terraform.
 func (s *session) reportRemoteRun() error {
-	if s.pinning == nil || s.pinning.resolved == nil { // Terragrunt skips init in a directory that is initialized
+	if s.resolved == nil || len(s.resolved.Older) == 0 { // Terragrunt skips init in a directory that is initialized
 		return nil
 	}
-	last := s.pinning.resolved
-	if len(last.Older) == 0 {
-		return nil
-	}
-	remote := driver.Resolved{Versions: records.Versions{Providers: last.Providers, Modules: maps.Clone(last.Modules)}, Missed: slices.Clone(last.Missed)}
-	for _, d := range last.Older {
-		d.Cause = "a remote run installs its own modules"
-		remote.Modules[d.Path] = d.Newest
-		remote.Missed = append(remote.Missed, d)
-	}
-	return s.submitVersions(remote)
+	return s.submitVersions(pins.AfterRemoteRun(*s.resolved))
 }
 
 func (s *session) submitVersions(r driver.Resolved) error {
 	if err := s.unit.OnResolved(r); err != nil {
 		return planerrors.Final(err)
 	}
-	s.pinning.resolved = &r
+	s.resolved = &r
 	return nil
+}
+
+// markRejection adds driver.ErrProvidersRejected to the error of the session if a pinned provider may have caused it.
+func (s *session) markRejection(err error) error {
+	failure, ok := errors.AsType[*driver.Error](err)
+	if !ok || s.pins == nil {
+		return err
+	}
+	if !s.pins.MayCause(decoration.ReplaceAllString(failure.Detail+"\n"+failure.Tail, "")) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", driver.ErrProvidersRejected, err)
+}
+
+// A moduleGetter implements pins.Tool.
+type moduleGetter struct {
+	cli *cli
+	// flags pass the variables to get.
+	flags []string
+}
+
+// newModuleGetter returns the moduleGetter for a working directory. variables are Terragrunt's flags.
+func newModuleGetter(c *cli, variables []string) moduleGetter {
+	withVariables := *c
+	withVariables.extra.variables = variables
+	return moduleGetter{cli: c, flags: withVariables.variableFlags("get")}
+}
+
+func (g moduleGetter) Get(ctx context.Context) (string, error) {
+	downloads, diagnostics, err := g.cli.get(ctx, g.flags)
+	_, _ = io.WriteString(g.cli.unit.Log, downloads)
+	return diagnostics, err
+}
+
+func (g moduleGetter) GetIn(ctx context.Context, dir string, env []string) string {
+	scratch := *g.cli
+	scratch.dir = dir
+	scratch.env = env
+	scratch.unit.ReportDir = ""
+	_, diagnostics, _ := scratch.get(ctx, nil)
+	return diagnostics
+}
+
+func (g moduleGetter) Exchanged(root bool) error {
+	if root {
+		g.cli.readModule()
+		g.cli.maskVariables()
+	}
+	return clearReport(g.cli.unit) // it has the output of a failed get
+}
+
+// get runs that command, and returns its output. The list of downloads is not redacted.
+func (c *cli) get(ctx context.Context, flags []string) (downloads, diagnostics string, err error) {
+	var stdout, stderr tailBuffer
+	args := append([]string{"-no-color", "-update=false"}, flags...)
+	if _, err = c.run(ctx, step{name: "get", args: args, quiet: true, stdout: &stdout, progress: &stderr}); err != nil {
+		_ = config.CompleteManifest(c.dataDir(), stdout.String()) // without it, no pin cures the error
+	}
+	return stdout.String(), stderr.String(), err
+}
+
+// LockFile implements driver.VersionLocker.
+func (*Driver) LockFile() string { return tools.LockFile }
+
+// LockedVersions implements driver.VersionLocker. It names a provider without its registry, as in "hashicorp/aws".
+func (*Driver) LockedVersions(content []byte) map[string]string {
+	versions := map[string]string{}
+	for _, provider := range config.ParseLockFile(content) {
+		_, name, _ := strings.Cut(provider.Address, "/")
+		versions[name] = provider.Version
+	}
+	return versions
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/pins"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
@@ -40,8 +41,9 @@ type session struct {
 	initialized schemacache.Fingerprint
 	// download is set if the root module of a Terragrunt unit is remote.
 	download *tgrun.Download
-	// pinning is set by the first init.
-	pinning *pinning
+	// pins is set by the first init, and resolved is the last report of the installed versions, or nil.
+	pins     *pins.Installer
+	resolved *driver.Resolved
 	// pin is the tool that the Unit, the run or a version file asks for.
 	pin tools.Pin
 	// resolution describes the substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.

@@ -1,4 +1,4 @@
-package terraform
+package pins
 
 import (
 	"cmp"
@@ -31,8 +31,8 @@ type remoteModule struct {
 var exactRegistrySource = regexp.MustCompile(`^tfr://.*[?&]version=v?\d+\.\d+\.\d+[\w.+-]*(&|$)`)
 
 // remoteModules returns the remote modules of the working directory by the path of their calls. One that is no clone has no Commit.
-func (c *cli) remoteModules(download *tgrun.Download) (map[string]remoteModule, error) {
-	listed, err := config.InstalledModules(c.dir, c.dataDir())
+func (w Workdir) remoteModules(download *tgrun.Download) (map[string]remoteModule, error) {
+	listed, err := config.InstalledModules(w.Dir, w.DataDir)
 	if err != nil {
 		return nil, err
 	}
@@ -47,32 +47,32 @@ func (c *cli) remoteModules(download *tgrun.Download) (map[string]remoteModule, 
 		m := remoteModule{ModuleVersion: records.ModuleVersion{Version: version}, source: entry.Source, fromRegistry: entry.Version != ""}
 		switch caller := entry.CallerKey(); {
 		case path == driver.RootModule:
-			m.source, m.Commit = download.Source, checkedOut(download.Top(c.dir))
+			m.source, m.Commit = download.Source, checkedOut(download.Top(w.Dir))
 			m.isExact = exactRegistrySource.MatchString(m.source)
 		case m.fromRegistry:
 			if constraints[caller] == nil {
-				constraints[caller] = c.constraintsIn(listed[caller].Dir)
+				constraints[caller] = w.constraintsIn(listed[caller].Dir)
 			}
 			m.constraint = constraints[caller][entry.Name()]
 		default:
-			m.Commit = checkedOut(filepath.Join(c.dataDir(), config.ModulesDir, path))
+			m.Commit = checkedOut(filepath.Join(w.DataDir, config.ModulesDir, path))
 		}
-		address := c.options.Mask.String(config.ParseSourceAddress(m.source).WithoutCredentials().String())
+		address := w.Mask.String(config.ParseSourceAddress(m.source).WithoutCredentials().String())
 		m.Call = document.Digest(document.From(map[string]string{"source": address, "version": m.constraint}))
 		modules[path] = m
 	}
 	return modules, nil
 }
 
-func (c *cli) constraintsIn(dir string) map[string]string {
-	return config.Constraints(os.DirFS(dir), c.tool.Product == tools.OpenTofu)
+func (w Workdir) constraintsIn(dir string) map[string]string {
+	return config.Constraints(os.DirFS(dir), w.Tofu)
 }
 
 // unlistedCall returns a call of the initialized root module that the tool's manifest lacks, or "". Then the manifest, which is no stable
 // interface, has another place or format than this program knows.
-func (c *cli) unlistedCall() string {
-	listed, _ := config.InstalledModules(c.dir, c.dataDir()) // none if it is unreadable
-	for _, name := range slices.Sorted(maps.Keys(c.constraintsIn(c.dir))) {
+func (w Workdir) unlistedCall() string {
+	listed, _ := config.InstalledModules(w.Dir, w.DataDir) // none if it is unreadable
+	for _, name := range slices.Sorted(maps.Keys(w.constraintsIn(w.Dir))) {
 		if listed[name].Source == "" {
 			return name
 		}
@@ -81,8 +81,8 @@ func (c *cli) unlistedCall() string {
 }
 
 // lockedProviders returns the version of each provider in the lock file by address, or nil.
-func (c *cli) lockedProviders() (versions map[string]string) {
-	for _, p := range config.ReadLockFile(filepath.Join(c.dir, tools.LockFile)) {
+func (w Workdir) lockedProviders() (versions map[string]string) {
+	for _, p := range config.ReadLockFile(filepath.Join(w.Dir, tools.LockFile)) {
 		if versions == nil {
 			versions = map[string]string{}
 		}

@@ -1,0 +1,162 @@
+// Package pins installs the pinned versions of modules and providers in a working directory, and reports the versions that init has
+// installed. The controller chooses the pins.
+//
+// Terraform has no lock file for modules, but init keeps an installed module if it has the source of its call and meets its constraint. So
+// the tool first downloads the newest modules, and those that differ from their pins are exchanged. Providers are added to the lock file.
+package pins
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/records"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
+)
+
+// An Installer installs the versions of driver.Unit.Pins for one session, and then checks what init has made of them.
+type Installer struct {
+	pins driver.Pins
+	// download is set if the root module is remote.
+	download *tgrun.Download
+
+	// exchanges has the attempt for each module that differed from its pin, by the path of its call.
+	exchanges map[string]exchange
+	// newestCommits has the commit that the tool has cloned for each download. It gives further calls a copy without the repository.
+	newestCommits map[string]string
+	// locksProviders is set if pins were added to the lock file.
+	locksProviders bool
+}
+
+// NewInstaller returns an Installer for some pins. download is nil unless Terragrunt has downloaded the root module.
+func NewInstaller(pins driver.Pins, download *tgrun.Download) *Installer {
+	return &Installer{pins: pins, download: download, exchanges: map[string]exchange{}, newestCommits: map[string]string{}}
+}
+
+// A Workdir is the working directory of the tool.
+type Workdir struct {
+	// Dir is the root module, and DataDir the directory in which init stores its metadata.
+	Dir, DataDir string
+	// Env is the tool's environment.
+	Env []string
+	// Tofu reports that the tool is OpenTofu.
+	Tofu bool
+	Mask *driver.Masker
+	// Note writes a message to the Unit's log.
+	Note func(text string)
+}
+
+const (
+	privateFile = 0o600
+	privateDir  = 0o700
+)
+
+// An exchange is the attempt to replace a module with its pinned version.
+type exchange struct {
+	pinned, newest records.ModuleVersion
+	// failure is the reason why the newest version stays, or "".
+	failure string
+}
+
+// PinsModules reports whether any module has a pin, so that InstallModules must run before init.
+func (p *Installer) PinsModules() bool { return len(p.pins.Modules)+len(p.pins.Fallback) > 0 }
+
+// InitFlags returns the flags with which init keeps the pinned versions, also if the job asks for an upgrade.
+func (p *Installer) InitFlags() []string {
+	if !p.PinsModules() && !p.locksProviders {
+		return nil
+	}
+	return []string{"-upgrade=false"}
+}
+
+// installed returns the remote modules of the working directory, each with its commit if it is from Git.
+func (p *Installer) installed(w Workdir) (map[string]remoteModule, error) {
+	modules, err := w.remoteModules(p.download)
+	downloadOf := func(m remoteModule) string { return config.ParseSourceAddress(m.source).Download().String() }
+	for path, m := range modules {
+		if m.Commit != "" && !p.replaced(path) {
+			p.newestCommits[downloadOf(m)] = m.Commit
+		}
+	}
+	for path, m := range modules {
+		if pinned := p.exchanges[path].pinned; p.replaced(path) && m.Version == pinned.Version {
+			m.Commit = cmp.Or(m.Commit, pinned.Commit)
+		}
+		m.Commit = cmp.Or(m.Commit, p.newestCommits[downloadOf(m)])
+		modules[path] = m
+	}
+	return modules, err
+}
+
+// replaced reports whether a module was exchanged for its pinned version.
+func (p *Installer) replaced(path string) bool {
+	e, tried := p.exchanges[path]
+	return tried && e.failure == ""
+}
+
+// pinOf returns the pin of an installed module. A pin that does not say which call it is for holds only if the callers have theirs.
+func (p *Installer) pinOf(path string, m remoteModule) (records.ModuleVersion, bool) {
+	pin, found := p.pins.Module(path, m.Call)
+	for caller, e := range p.exchanges {
+		if pin.Call == "" && e.failure != "" && isCaller(caller, path) {
+			return pin, false
+		}
+	}
+	return pin, found
+}
+
+// isSameModule compares an installed module with its pin. One commit can have several digests, because that of a root module leaves out
+// the files that Terragrunt adds for a unit.
+func isSameModule(m, pin records.ModuleVersion) bool {
+	return m.Version == pin.Version || (pin.Commit != "" && m.Commit == pin.Commit)
+}
+
+// Resolve describes what init has installed. It reads the modules again, because init is free to replace them.
+func (p *Installer) Resolve(w Workdir) driver.Resolved {
+	r := driver.Resolved{Versions: records.Versions{Providers: w.lockedProviders()}}
+	modules, err := p.installed(w)
+	if err != nil {
+		w.Note("The versions of the modules are not recorded: " + err.Error())
+	}
+	if len(p.pins.Modules) > 0 && (err != nil || w.unlistedCall() != "") {
+		for _, path := range slices.Sorted(maps.Keys(p.pins.Modules)) {
+			r.Missed = append(r.Missed, driver.ModuleDifference{Path: path, Pinned: p.pins.Modules[path],
+				Cause: "the tool's list of modules cannot be read"})
+		}
+		return r
+	}
+	if len(modules) > 0 {
+		r.Modules = map[string]records.ModuleVersion{}
+	}
+	for _, path := range slices.Sorted(maps.Keys(modules)) {
+		m, e := modules[path], p.exchanges[path]
+		r.Modules[path] = m.ModuleVersion
+		pin, isPinned := p.pinOf(path, m)
+		switch {
+		case !isPinned:
+		case m.isExact || isSameModule(m.ModuleVersion, pin):
+			if p.replaced(path) && !isSameModule(e.newest, pin) {
+				r.Older = append(r.Older, driver.ModuleDifference{Path: path, Pinned: pin, Newest: e.newest})
+			}
+		case p.replaced(path) && m.constraint == config.ComputedConstraint: // a variable gives this run another constraint
+		default:
+			cause := cmp.Or(e.failure, "init has not kept it")
+			r.Missed = append(r.Missed, driver.ModuleDifference{Path: path, Pinned: pin, Newest: m.ModuleVersion, Cause: cause})
+		}
+	}
+	return r
+}
+
+// AfterRemoteRun corrects a result of Resolve after a plan on HCP Terraform, which installs the modules itself and so takes the newest.
+func AfterRemoteRun(local driver.Resolved) driver.Resolved {
+	remote := driver.Resolved{Versions: records.Versions{Providers: local.Providers, Modules: maps.Clone(local.Modules)},
+		Missed: slices.Clone(local.Missed)}
+	for _, d := range local.Older {
+		d.Cause = "a remote run installs its own modules"
+		remote.Modules[d.Path] = d.Newest
+		remote.Missed = append(remote.Missed, d)
+	}
+	return remote
+}
