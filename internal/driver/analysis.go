@@ -2,6 +2,7 @@ package driver
 
 import (
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 
@@ -168,4 +169,37 @@ func InParents(dir string, names ...string) (paths []string) {
 		}
 	}
 	return paths
+}
+
+// A PublishedImage is an image that a Unit pushes to a registry.
+type PublishedImage struct {
+	// Repository is spelled as in a BaseImage.
+	Repository string
+	// Tags are the tags that the Unit moves to its image.
+	Tags []string
+	// Selector holds the fields of a fromArtifact reference, besides the Unit, that select the image by its digest.
+	Selector string
+}
+
+// A BaseImage is an image on which a Unit builds its own.
+type BaseImage struct {
+	Repository, Tag string
+	// Shown names it with its file and line, and Pointer locates the field of the spec that names that file.
+	Shown, Pointer string
+	// Follow returns the remedy that makes the build read the image of a producer through a reference.
+	Follow func(producer, reference string) string
+}
+
+// A Location holds the parts of a state's address by name, such as its bucket, key and workspace. It has no credentials, and lacks the
+// parts that are unknown. Equal keys of two claims prove that their states are the same; locations can prove that they differ.
+type Location map[string]string
+
+// Difference returns the name of a part that both locations know and that differs, or "".
+func (l Location) Difference(other Location) string {
+	for _, part := range slices.Sorted(maps.Keys(l)) {
+		if value, known := other[part]; known && value != l[part] {
+			return part
+		}
+	}
+	return ""
 }

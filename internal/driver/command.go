@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // DefaultGrace is the default time between SIGINT and SIGKILL: enough for Terraform to store and unlock its state.
@@ -180,4 +181,51 @@ func ExitCode(err error) (int, bool) {
 		return 0, false
 	}
 	return exit.ExitCode(), true
+}
+
+// backgroundTime is how long the processes of a Script may outlive it, as in a step of GitHub's runner. A cancellation does not shorten it,
+// because the Script would then count as successful without their work.
+const backgroundTime = 5 * time.Second
+
+// awaitBackground waits for the processes that the leader of a group has left. It returns the programs that still run after backgroundTime.
+func awaitBackground(group int) []string {
+	deadline := time.Now().Add(backgroundTime)
+	for {
+		programs := platform.GroupPrograms(group)
+		if len(programs) == 0 || time.Now().After(deadline) {
+			return programs
+		}
+		time.Sleep(groupPollInterval)
+	}
+}
+
+// warnOfKilled names the programs of killed background processes, if there are any. Their arguments may be secret.
+func (c Command) warnOfKilled(programs []string) {
+	if len(programs) == 0 {
+		return
+	}
+	warning := c.Mask.String(fmt.Sprintf("The %s left background processes, which were killed after %.0f seconds: %s. "+
+		"If they do its work, end it with wait; otherwise stop them with kill.",
+		c.Name, backgroundTime.Seconds(), wording.List(slices.Compact(slices.Sorted(slices.Values(programs))))))
+	switch {
+	case c.Warn != nil:
+		c.Warn(warning)
+	case c.Log != nil:
+		_, _ = fmt.Fprintln(c.Log, WarningPrefix+warning) // a full log must not fail the command
+	}
+}
+
+// A withheldError has the lines of a tool's output that its error must not quote; see excerpt.Builder.Withheld.
+type withheldError struct {
+	error
+	output string
+}
+
+func (e withheldError) Unwrap() error { return e.error }
+
+// WithheldOutput returns the commands and the suppressed output of the provisioners in the error of a Command, or "". The text may have
+// secrets, so it serves only to match the user's retry rules.
+func WithheldOutput(err error) string {
+	withheld, _ := errors.AsType[withheldError](err)
+	return withheld.output
 }

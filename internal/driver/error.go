@@ -85,3 +85,38 @@ func Invalid(pointer, detail, fix string) *Error {
 // RebuildAtOrigin is the Fix for a missing image that another environment has built.
 var RebuildAtOrigin = "promote the image that its source has now, or bring it back in the environment that built it, with " +
 	remedy.Remedy{Operation: remedy.Reapply}.CommandOrForm()
+
+// A Leftover describes files that a failed tool left for an operator, such as an unsaved state or a crash log.
+type Leftover struct {
+	// Files are the absolute paths of the kept files.
+	Files []string
+	// Next is the command that recovers from them.
+	Next string
+	// Blocks reports that the Unit must not run again before that.
+	Blocks bool
+	// State is the zero value if no file is a state that the driver can push.
+	State UnsavedState
+}
+
+// LeftoverOf returns the Leftover of an error, or nil.
+func LeftoverOf(err error) *Leftover {
+	var failed *Error
+	for errors.As(err, &failed) {
+		if failed.Leftover != nil {
+			return failed.Leftover
+		}
+		err = failed.Err
+	}
+	return nil
+}
+
+// ErrUninitialized marks the error of a call that failed while its tool loaded the source, and so before any plan.
+var ErrUninitialized = errors.New("the source cannot be initialized")
+
+// Uninitialized marks an error with ErrUninitialized, and keeps its message.
+func Uninitialized(err error) error { return uninitializedError{err} }
+
+type uninitializedError struct{ error }
+
+func (e uninitializedError) Unwrap() error      { return e.error }
+func (uninitializedError) Is(target error) bool { return target == ErrUninitialized }

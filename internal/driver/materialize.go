@@ -49,3 +49,6 @@ func (r Registry) Materializer(kind string) Materializer {
 	m, _ := r[kind].(Materializer)
 	return m
 }
+
+// An UntrustedSource marks code as untrusted, such as that of a pull request from a fork. No driver runs it and nothing is fetched for it.
+type UntrustedSource struct{ Reason string }

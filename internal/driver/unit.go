@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // A Unit is the argument of a driver call. It holds one desired Unit, the directories to work in, the results of earlier
@@ -165,4 +166,13 @@ type Mode struct {
 	Rebuild bool
 	// Replace lists the addresses of resources to replace even if they have not changed.
 	Replace []string
+}
+
+// RolloutRules say how a driver judges the pods of a deployment, and what it may show of them.
+type RolloutRules struct {
+	Policy resource.Rollout
+	// PublicLog is set if anyone can read the Unit's Log.
+	PublicLog bool
+	// CommandFollows, if set, reports whether a Command Unit runs after the Unit. It may replace the pods that a deployment cannot.
+	CommandFollows func() bool
 }
