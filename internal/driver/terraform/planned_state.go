@@ -25,7 +25,8 @@ func (s *session) plannedState(p *plans.Plan, exact bool) driver.PlannedState {
 	if p.Origin != plans.FromJSON || p.Changes.Outputs == 0 {
 		return nil
 	}
-	planned := plannedState{Producer: planerrors.Producer{Name: s.unit.QualifiedName, State: p.PlannedState(s.state.Addresses()), Exact: exact}}
+	producer := planerrors.Producer{Name: s.unit.QualifiedName, State: p.PlannedState(s.state.Addresses()), Exact: exact}
+	planned := plannedState{Producer: producer}
 	if exact {
 		_, planned.LostIDs = p.CertainLosses(unitGaps(s.unit).LostIDs())
 	}

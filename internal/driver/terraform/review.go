@@ -89,7 +89,8 @@ func (s *session) otherVersion(p *plans.Plan) string {
 		return ""
 	}
 	return fmt.Sprintf("Version %s wrote the state, and %s %s plans it. That alone can cause a replacement. "+
-		"To avoid that, set spec.terraform.tool and spec.terraform.version to the tool and the version that wrote it.", wrote, s.cli.tool.Name, p.Version)
+		"To avoid that, set spec.terraform.tool and spec.terraform.version to the tool and the version that wrote it.",
+		wrote, s.cli.tool.Name, p.Version)
 }
 
 // versionInState returns the version that wrote a state file, or "" if that is missing or encrypted. The commands of the tools do not help

@@ -4,7 +4,8 @@
 // providers dominates the run time, so commands that cannot add information are skipped. Values that the tool marks as
 // sensitive stay inside the session. The package knows nothing about Git or how results are published.
 //
-// For a Terragrunt unit, the same session runs where Terragrunt would start terraform; see package tgrun.
+// For a Terragrunt unit, the same session runs where Terragrunt would start terraform; see package tgrun. Package tgconfig
+// reads its configuration without running it.
 package terraform
 
 import (

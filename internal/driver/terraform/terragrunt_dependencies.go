@@ -35,8 +35,9 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 		case op.purpose.ignoresDependencies():
 			s.cli.note("Terragrunt uses " + used + ".")
 		case unitGaps(s.unit).KnowsProducers() && unit.NeedsAtApply(ctx, substitute):
-			return planerrors.Final(&driver.Error{Op: "terragrunt plan", Detail: "it uses " + used + ", which are neither in its state nor in its plan",
-				Fix: "correct the names, or give " + substitute.Dependency + " these outputs and a Unit; mock outputs are never applied"})
+			return planerrors.Final(&driver.Error{Op: "terragrunt plan",
+				Detail: "it uses " + used + ", which are neither in its state nor in its plan",
+				Fix:    "correct the names, or give " + substitute.Dependency + " these outputs and a Unit; mock outputs are never applied"})
 		case substitute.IsMock(), substitute.Kind == tgrun.Old && !s.showsSubstitutesAsUnknown():
 			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")
 		}

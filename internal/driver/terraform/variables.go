@@ -75,7 +75,8 @@ func (c *cli) checkInputs(ctx context.Context) (warnings []string, _ error) {
 			return nil, err
 		}
 		if !isOld && !variable.Secret {
-			return nil, planerrors.Final(driver.Invalid(inputPointer(input), "sets no variable, so the variable "+input.Key+" would not get this value",
+			return nil, planerrors.Final(driver.Invalid(inputPointer(input),
+				"sets no variable, so the variable "+input.Key+" would not get this value",
 				"move it to terraform.variables; if it should only run the Unit again, give it a name that no variable has"))
 		}
 		warnings = append(warnings, fmt.Sprintf("The Unit's inputs.%s sets no variable. To pass the value to the module, move it to terraform.variables.", input.Key))

@@ -16,7 +16,8 @@ var (
 	// shownValue matches a reference whose value a diagnostic shows below its snippet.
 	shownValue = regexp.MustCompile(`│ (\S+) (?:is|has) `)
 	// missingKey matches the name in an error about a missing attribute, or in the snippet of one about a missing index.
-	missingKey = regexp.MustCompile(`(?:an attribute named|no attribute|find key|with the key) "([^"]+)"|\["([^"]+)"\].* does not identify an element`)
+	missingKey = regexp.MustCompile(`(?:an attribute named|no attribute|find key|with the key) "([^"]+)"` +
+		`|\["([^"]+)"\].* does not identify an element`)
 	// literalIndex matches an index in a snippet.
 	literalIndex = regexp.MustCompile(`\["([^"]+)"\]`)
 	// shownOutputs matches the description of all outputs of a remote state, or of a mapping in them, and captures the path to that.

@@ -4,7 +4,7 @@
 // downloads the source, generates files, assumes roles and runs hooks as always. When it starts terraform, the driver receives the
 // directory, arguments and environment, and does its own work there: for apply, it plans, has the plan reviewed and applies it. The
 // calls with which Terragrunt reads the outputs of dependencies pass the relay too, which reveals their secrets and lets a plan use
-// planned outputs. The package parses no HCL: it asks terragrunt render, and package tgconfig for what it must know before that.
+// planned outputs. The package parses no HCL: it asks terragrunt render. Until that can run, it uses the predictions of package tgconfig.
 package tgrun
 
 import (
