@@ -31,6 +31,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/engine/status"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/push"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -130,8 +131,8 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	log := &eventLog{masker: c.Masker, sink: c.Sink}
 	guard := secrets.NewGuard(secrets.Config{Job: c.Env, Mask: c.Masker, WorkflowSecrets: c.WorkflowSecrets, Drivers: c.Drivers, Store: store,
 		InstallSops: c.InstallSops, Directory: c.Directory})
-	environments := &environment.Repository{Store: store, Work: work.tree, Remote: cmp.Or(c.Git.RemoteName, "origin"), Job: c.Job,
-		Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner,
+	environments := &environment.Repository{Store: store, Queue: push.NewQueue(store, c.BatchWait), Work: work.tree,
+		Remote: cmp.Or(c.Git.RemoteName, "origin"), Job: c.Job, Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner,
 		LostPin: log.lostPin, OnInvalid: log.invalidRules, OnRead: guard.DeclareDesired, CheckKind: kindCheck(c.Drivers)}
 	// Only the store is completed later: it looks for a lost commit in the repositories that the desired state names.
 	store.Externals.SetSourceRepositories(environments.SourceRepositories)
