@@ -34,8 +34,9 @@ type Next struct {
 	Environments []string
 }
 
-// then returns the whole of a decision and those that follow it.
-func (d Decision) then(later ...Decision) Decision {
+// merge returns a decision together with later ones. Problems and topics add up, and the worst exit code stays. In the other fields, a
+// later value replaces an earlier one.
+func (d Decision) merge(later ...Decision) Decision {
 	for _, l := range later {
 		d.Exit = max(d.Exit, l.Exit)
 		d.Problems = slices.Concat(d.Problems, l.Problems)
@@ -58,7 +59,14 @@ func (d Decision) passes() bool { return d.Exit == params.ExitOK }
 
 func (d Decision) hasRun() bool { return len(d.Outputs) > 0 }
 
-func showing(topics ...markdown.Topic) Decision { return Decision{Topics: topics} }
+// withTopics returns the decision with more topics at the end of its page.
+func (d Decision) withTopics(topics ...markdown.Topic) Decision {
+	d.Topics = slices.Concat(d.Topics, topics)
+	return d
+}
+
+// pageOf returns a decision that only has topics.
+func pageOf(topics ...markdown.Topic) Decision { return Decision{Topics: topics} }
 
 func failure() Decision { return Decision{Exit: params.ExitFailed, Result: report.RunFailed} }
 
@@ -68,33 +76,4 @@ func warningOf(err error, consequence string) Decision {
 		return Decision{}
 	}
 	return Decision{Problems: []report.Problem{{Severity: report.Warning, Message: consequence + ": " + err.Error()}}}
-}
-
-// raise logs problems, and returns them for the annotations.
-func (p part) raise(problems ...report.Problem) Decision {
-	for _, group := range report.GroupProblems(problems) {
-		p.runner.Log(group.Note())
-	}
-	return Decision{Problems: problems}
-}
-
-func (p part) note(text string) { p.runner.Log(report.Note{Word: "NOTE", Text: text}) }
-
-// idle ends a job that has nothing to do.
-func (p part) idle(reason string) Decision {
-	return p.raise(report.Problem{Severity: report.Notice, Message: "nothing to do: " + reason}).then(Decision{Result: report.RunUnchanged})
-}
-
-// conclude adds an error, which may be nil, to the decision that was reached before it. It words the error with the part's entries.
-func (p part) conclude(d Decision, err error) Decision {
-	if err == nil {
-		return d
-	}
-	problems := p.problemsOf(err)
-	d = d.then(p.raise(problems...), Decision{Exit: params.ExitCodeOf(err), Result: report.RunFailed})
-	if d.hasRun() {
-		return d.then(showing(markdown.NoNextJob(Problems(err)[0], p.job.Page)))
-	}
-	name := cmp.Or(p.form.Environment(), p.job.Environment)
-	return d.then(showing(markdown.Failure(p.operation(), name, problems, p.page(name))))
 }

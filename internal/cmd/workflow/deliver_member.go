@@ -5,133 +5,136 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/releaselookup"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
-	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
+// A memberJob is the job of one environment in a run for a whole stage. That environment is a member of the stage.
+type memberJob struct {
+	name string // of the environment
+	job  Job
+	// form has the entries of a run for this environment alone, and delivery carries them out.
+	form     dispatch.Run
+	delivery deliverJob
+	ops      operations
+	reporter reporter
+}
+
 // deliverMember implements the job of one member of a stage. A forge that cannot compute a matrix also starts those that have no work.
-func (p part) deliverMember(ctx context.Context) (Decision, error) {
-	name := p.job.Environment
-	member := p.member(name)
-	selected, err := p.selectStage()
-	switch {
-	case err != nil:
+func (j deliverJob) deliverMember(ctx context.Context) (Decision, error) {
+	name := j.job.Environment
+	selected, err := j.job.selectStage()
+	if err != nil {
 		return Decision{}, err
-	case name == "":
+	}
+	if name == "" {
 		return Decision{}, report.Explain("this workflow cannot plan the promotion of a stage").
 			Advising("merge the result of `gitopsctr create workflow --force`").Err()
-	case !slices.Contains(selected.members, name):
-		return p.idle("the run is for the " + p.form.Environment()), nil
-	case !p.form.Operation().Has(dispatch.Promotes):
-		return member.conclude(member.deliverPreviewed(ctx)), nil
 	}
-	promoted, err := p.promotedMembers(ctx, selected)
-	switch {
-	case err != nil:
+	if !slices.Contains(selected.members, name) {
+		return j.reporter.nothingToDo("the run is for the " + j.form.Environment()), nil
+	}
+
+	delivery := j.withForm(j.form.In(name))
+	member := memberJob{name: name, job: j.job, form: delivery.form, delivery: delivery, ops: delivery.ops, reporter: delivery.reporter}
+	if !j.form.Operation().Has(dispatch.Promotes) {
+		return member.reporter.addError(member.runPreviewed(ctx)), nil
+	}
+
+	promoted, err := j.ops.promotedMembers(ctx, selected)
+	if err != nil {
 		return Decision{}, err
-	case !slices.Contains(promoted, name):
-		return p.idle(name + " takes no promotions"), nil
-	case p.job.Plans:
-		return member.conclude(member.planMember(ctx)), nil
+	}
+	if !slices.Contains(promoted, name) {
+		return j.reporter.nothingToDo(name + " takes no promotions"), nil
+	}
+	if j.job.Plans {
+		return member.reporter.addError(member.planPromotion(ctx)), nil
 	}
 	others := slices.DeleteFunc(promoted, func(other string) bool { return other == name })
-	return member.conclude(member.promoteMember(ctx, others)), nil
+	return member.reporter.addError(member.promote(ctx, others)), nil
 }
 
-// deliverPreviewed runs the form's operation in a member, bound to that member's part of the Bindings.
-func (p part) deliverPreviewed(ctx context.Context) (Decision, error) {
-	f, name := p.form, p.form.Environment()
-	effects, commits := parseMemberValues(p.job.Bindings.Effects), parseMemberValues(p.job.Bindings.Revision)
-	_, hasWork := effects[name]
+// runPreviewed runs an operation other than a promotion. It may have only the effects that the preview showed for this member.
+func (m memberJob) runPreviewed(ctx context.Context) (Decision, error) {
+	allEffects := parseMemberValues(m.job.Bindings.Effects)
+	effects, hasWork := allEffects[m.name]
+	commit := parseMemberValues(m.job.Bindings.Revision)[m.name]
+	lacksCommit := m.form.Operation() == dispatch.Rollback && commit == ""
 	switch {
-	case f.Operation() == dispatch.Hold: // it is never refused
-	case len(effects) == 0, f.Operation() == dispatch.Rollback && commits[name] == "":
-		cause := report.Explain("this job changed nothing, because the first job passed on no preview for `%s`", name)
-		return Decision{}, advisingRun(cause, "to preview it alone", f).Err()
+	case m.form.Operation() == dispatch.Hold: // it is never refused
+	case len(allEffects) == 0, lacksCommit:
+		cause := report.Explain("this job changed nothing, because the first job passed on no preview for `%s`", m.name)
+		return Decision{}, advisingRun(cause, "to preview it alone", m.form).Err()
 	case !hasWork:
-		return p.idle("the preview showed no work for " + name), nil
+		return m.reporter.nothingToDo("the preview showed no work for " + m.name), nil
 	}
-	d, last := p.deliverBound(ctx, Bindings{Effects: effects[name], Revision: commits[name]})
-	hasNextStep := len(report.Named(last, report.Failed)) > 0
-	isUnfinished := d.hasRun() && !d.passes()
-	restoresPrevious := f.Get(dispatch.Revision) == releaselookup.Previous
-	if isUnfinished && restoresPrevious && !hasNextStep {
-		problem := explainPartialRollback(f, commits[name]).Problem(report.Warning)
-		d = d.then(showing(markdown.UnfinishedRollback(name, problem, p.page(name))))
+
+	decision, lastRun := m.delivery.deliverBound(ctx, Bindings{Effects: effects, Revision: commit})
+	isUnfinished := decision.hasRun() && !decision.passes()
+	restoresPrevious := m.form.Get(dispatch.Revision) == releaselookup.Previous
+	hasNextStep := len(report.Named(lastRun, report.Failed)) > 0
+	if needsAdvice := isUnfinished && restoresPrevious && !hasNextStep; !needsAdvice {
+		return decision, nil
 	}
-	return d, nil
+	advice := explainPartialRollback(m.form, commit).Problem(report.Warning)
+	return decision.withTopics(markdown.UnfinishedRollback(m.name, advice, m.reporter.pageOptions(m.name))), nil
 }
 
-// planMember plans the promotion of a member. It writes a memberPlan only if that succeeds. A member on hold succeeds, so that it does not
+// planPromotion plans the member's promotion. It writes a memberPlan only if that succeeds. A member on hold succeeds, so that it does not
 // stop the release to the others.
-func (p part) planMember(ctx context.Context) (Decision, error) {
-	done, err := p.run(ctx, Task{Presets: promotionPlanPresets(p.form), MayBeHeld: true})
-	switch {
-	case err != nil:
+func (m memberJob) planPromotion(ctx context.Context) (Decision, error) {
+	result, err := m.ops.run(ctx, Task{Presets: promotionPlanPresets(m.form), MayBeHeld: true})
+	if err != nil {
 		return Decision{}, err
-	case done.Exit != params.ExitOK:
-		return p.reported(done), nil
 	}
-	return p.reportedBeforeRelease(done), writeMemberPlan(p.job, p.newMemberPlan(done))
+	if result.Exit != params.ExitOK {
+		return m.reporter.taskDecision(result), nil
+	}
+	decision := m.reporter.planDecision(result)
+	return decision, writeMemberPlan(m.job, m.delivery.newMemberPlan(result))
 }
 
-// promoteMember deploys the promotion of a member, with only the approval codes of its own plan. others get the same release.
-func (p part) promoteMember(ctx context.Context, others []string) (Decision, error) {
-	name := p.form.Environment()
-	plan, err := readMemberPlan(p.job.Directory, name)
+// promote deploys the member's promotion, with only the approval codes of its own plan. others are the members that get the same release.
+func (m memberJob) promote(ctx context.Context, others []string) (Decision, error) {
+	plan, err := readMemberPlan(m.job.Directory, m.name)
 	if err != nil {
-		cause := report.Explain("this job changed nothing, because it lacks the plan for `%s`", name).Quoting(err.Error())
-		return Decision{}, advisingRun(cause, "to plan it again", p.request()).Err()
+		cause := report.Explain("this job changed nothing, because it lacks the plan for `%s`", m.name).Quoting(err.Error())
+		return Decision{}, advisingRun(cause, "to plan it again", m.reporter.repeatedRun()).Err()
 	}
 	if plan.Idle || plan.Held {
-		return p.idle("the promotion changes nothing in " + name), nil
+		return m.reporter.nothingToDo("the promotion changes nothing in " + m.name), nil
 	}
-	approved := p.with(p.form.With(dispatch.Approve, strings.Join(codesOf(plan.given(p.form)), ",")))
-	d, last := approved.deliverBound(ctx, Bindings{}) // its plan binds it
-	if isBroken := !d.passes() && slices.ContainsFunc(last.Units, report.UnitResult.FailedToApply); isBroken && len(others) > 0 {
-		d = d.then(p.offerStageRollback(ctx, last.Next, others))
+
+	codes := strings.Join(codesOf(plan.given(m.form)), ",")
+	approved := m.delivery.withForm(m.form.With(dispatch.Approve, codes))
+	decision, lastRun := approved.deliverBound(ctx, Bindings{}) // its plan binds it
+	isBroken := !decision.passes() && slices.ContainsFunc(lastRun.Units, report.UnitResult.FailedToApply)
+	if !isBroken || len(others) == 0 {
+		return decision, nil
 	}
-	return d, nil
+	return decision.merge(m.warnOfSharedRelease(ctx, lastRun.Next, others)), nil
 }
 
-// offerStageRollback says on the page of a member whose promotion has failed that the others get the same release. own is the page's next
-// step, or nil. If that is the member's rollback, it offers one for the stage too.
-func (p part) offerStageRollback(ctx context.Context, own *remedy.Remedy, others []string) (d Decision) {
-	options := p.page(p.form.Environment())
-	e := report.Explain("the same release was promoted to the whole stage, so %s may run it now", report.Names(others))
-	if own != nil && own.Operation == remedy.Rollback && options.Workflow.Generated { // no command takes a stage
-		commit, err := p.sourceCommit(ctx, *own)
-		d = warningOf(err, "the summary offers no rollback of the stage")
+// warnOfSharedRelease says on the page of a failed promotion that the other members get the same release. nextStep is that of the page, or
+// nil. If it is the member's rollback, the warning offers one for the whole stage too.
+func (m memberJob) warnOfSharedRelease(ctx context.Context, nextStep *remedy.Remedy, others []string) (decision Decision) {
+	options := m.reporter.pageOptions(m.name)
+	warning := report.Explain("the same release was promoted to the whole stage, so %s may run it now", report.Names(others))
+	advisesRollback := nextStep != nil && nextStep.Operation == remedy.Rollback
+	if advisesRollback && options.Workflow.Generated { // no command takes a stage
+		commit, err := m.ops.sourceCommit(ctx, *nextStep)
+		decision = warningOf(err, "the summary offers no rollback of the stage")
 		if commit != "" && err == nil {
-			all := *own
-			all.Environment, all.Revision = p.job.Form.Environment(), report.Abbreviate(commit)
-			e = e.Offering(all)
+			ofStage := *nextStep
+			ofStage.Environment = m.job.Form.Environment()
+			ofStage.Revision = report.Abbreviate(commit)
+			warning = warning.Offering(ofStage)
 		}
 	}
-	return d.then(showing(markdown.ReleasedToStage(e.Problem(report.Warning), options)))
-}
-
-// sourceCommit returns the source commit that names the target of a rollback, or "".
-func (p part) sourceCommit(ctx context.Context, offer remedy.Remedy) (commit string, err error) {
-	ctx, cancel := pause.WithGracePeriod(ctx) // a cancelled promotion needs the offer too
-	defer cancel()
-	request := rollback.Request{Target: environment.Target{Environment: offer.Environment},
-		Selection: rollback.Selection{Units: offer.Units, ToDesiredRevision: offer.Revision}}
-	err = p.runner.Ask(ctx, deploymentPresets(p.form, offer.Environment)[0], nil, func(e *engine.Engine, _ stage.Session) (err error) {
-		if err := e.Services.ForRollback(ctx, &request, offer.Services); err != nil {
-			return err
-		}
-		commit, err = e.SourceCommit(ctx, request)
-		return err
-	})
-	return commit, err
+	return decision.withTopics(markdown.ReleasedToStage(warning.Problem(report.Warning), options))
 }

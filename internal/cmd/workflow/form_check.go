@@ -40,7 +40,8 @@ func checkStageEntries(f dispatch.Run) error {
 	switch op := f.Operation(); {
 	case !f.NamesStage():
 	case !op.Has(dispatch.TakesStage):
-		return &params.InputError{Input: "environment", Problem: "is a stage, which takes only " + wording.All(dispatch.Having(dispatch.TakesStage)), Fix: chooseOne}
+		return &params.InputError{Input: "environment", Problem: "is a stage, which takes only " + wording.All(dispatch.Having(dispatch.TakesStage)),
+			Fix: chooseOne}
 	case op == dispatch.Rollback && f.Get(dispatch.Revision) == "":
 		return fieldError(dispatch.Revision, "must be previous, a tag or a source commit for a stage", "to list the releases, "+chooseOne)
 	case op != dispatch.Promote && f.Get(dispatch.Approve) != "":
@@ -53,10 +54,12 @@ func checkStageEntries(f dispatch.Run) error {
 func checkChoices(f dispatch.Run) error {
 	op := f.Operation()
 	if _, known := op.Row(); !known {
-		return &params.InputError{Input: "operation", Problem: fmt.Sprintf("is %q", op), Fix: "use " + wording.Either(slices.Sorted(slices.Values(dispatch.All())))}
+		return &params.InputError{Input: "operation", Problem: fmt.Sprintf("is %q", op),
+			Fix: "use " + wording.Either(slices.Sorted(slices.Values(dispatch.All())))}
 	}
 	if f.Environment() == "" || (f.Environment() == dispatch.AllStages && !op.Has(dispatch.TakesAllStages)) {
-		return &params.InputError{Input: "environment", Problem: "must name one environment for the operation " + string(op), Fix: "choose an environment"}
+		return &params.InputError{Input: "environment", Problem: "must name one environment for the operation " + string(op),
+			Fix: "choose an environment"}
 	}
 	return nil
 }

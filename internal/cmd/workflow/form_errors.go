@@ -20,14 +20,6 @@ func Problems(err error) []report.Problem {
 	return report.Problems(err)
 }
 
-// problemsOf describes an error in the words of the form, if the run has one.
-func (p part) problemsOf(err error) []report.Problem {
-	if p.form.IsZero() {
-		return Problems(err)
-	}
-	return problemsInForm(err, p.request())
-}
-
 // problemsInForm describes an error with the fields of the form in place of the inputs and flags that they set.
 func problemsInForm(err error, f dispatch.Run) []report.Problem {
 	if refusal, ok := errors.AsType[*operation.UnpreviewedError](err); ok {

@@ -4,12 +4,16 @@
 // The workflow deploys environments in stages, such as dev, then staging, then prod. Its first job is Route, and the job of each stage is
 // Deliver. Both end by looking for the next stage that has work. A job that fails, is replaced in its queue or leaves work undone names
 // none, so no later stage starts.
+//
+// A routeJob or a deliverJob takes the decisions. Each works through three values that are made for one form: operations run the engine,
+// a reporter words the results, and a starter names the jobs that follow.
 package workflow
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -53,64 +57,51 @@ type Trigger struct {
 	Scheduled bool
 }
 
-// A part is a Job, narrowed to the entries that it carries out: for one member of a stage, or at the commit that its preview showed.
-// It never changes.
-type part struct {
-	job    Job
-	runner Runner
-	form   dispatch.Run
-	// holds is nil unless the run is for a stage.
-	holds *stageHolds
-}
-
-// decide applies a function to the whole of a Job.
-func decide(ctx context.Context, job Job, runner Runner, do func(part, context.Context) (Decision, error)) Decision {
-	p := part{job: job, runner: runner, form: job.Form}
+// decide checks the workflow's definition, and calls do for the work of a Job. do gets the holds of the stage if the run is for one.
+func decide(ctx context.Context, job Job, runner Runner, do func(*stageHolds) (Decision, error)) Decision {
+	r := newReporter(job, job.Form, nil, runner.Log)
 	if err := checkDefinition(job.Definition, job.Form); err != nil {
-		return p.conclude(Decision{}, err)
+		return r.addError(Decision{}, err)
 	}
-	selected, err := p.selectStage()
+	selected, err := job.selectStage()
 	if !job.Form.NamesStage() || err != nil { // do reports an unknown stage
-		return p.conclude(do(p, ctx))
+		return r.addError(do(nil))
 	}
-	p.holds = p.holdsOfStage(ctx, selected.members)
-	d := p.conclude(do(p, ctx))
-	return d.then(warningOf(p.holds.err, "the advised lift lacks the holds of the other environments"))
+	holds := newStageHolds(ctx, runner, selected.members)
+	d := r.addError(do(holds))
+	return d.merge(warningOf(holds.err, "the advised lift lacks the holds of the other environments"))
 }
 
-// with returns the part that carries out other entries.
-func (p part) with(entries dispatch.Run) part {
-	p.form = entries
-	return p
-}
+// stageIndex returns the index of the job's stage, or -1.
+func (j Job) stageIndex() int { return j.Stages.IndexOfJob(j.Environment, j.ID) }
 
-// member returns the part of one member of the run's stage.
-func (p part) member(name string) part { return p.with(p.form.In(name)) }
-
-func (p part) isMember() bool { return p.job.Form.NamesStage() && !p.form.NamesStage() }
-
-// request returns the run that repeats the part. For the member of a stage that is the whole run, except in a rollback: its previous
-// release is another one in the members that have finished.
-func (p part) request() dispatch.Run {
-	if p.isMember() && p.form.Operation() != dispatch.Rollback {
-		return p.job.Form
+// bindingStages returns the environments that limit a run of a form in an environment of the stage with the index own.
+func (j Job) bindingStages(f dispatch.Run, own int, environment string) []string {
+	if !f.FollowsStages() && f.Get(dispatch.Approve) == "" { // it bypasses the earlier stages on purpose
+		return nil
 	}
-	return p.form
+	return j.Stages.Before(own, environment)
 }
 
-// operation returns the name by which the user knows the run's operation.
-func (p part) operation() report.Operation {
-	return report.Operation(cmp.Or(p.form.Operation(), dispatch.Converge))
+// A selectedStage is the stage that a form names in place of an environment. Its environments are its members. The job of each member
+// carries out the form as a run for that environment alone would.
+type selectedStage struct {
+	index   int
+	members []string
 }
 
-// page returns the options of a topic whose remedies are for an environment. They have the entries of a manual run. Comments do not repeat
-// those, because the runner masks no secret there.
-func (p part) page(environment string) markdown.Options {
-	options := p.job.Page
-	options.Workflow = p.job.WorkflowOf(environment)
-	options.Workflow.Run = p.request()
-	if p.isMember() && options.Workflow.Form.OffersStage() {
-		options.Workflow.Member = markdown.Member{Environment: p.form.Environment(), Stage: p.job.Form.Environment(), HoldsOf: p.holds.of}
+// selectStage resolves the form's environment.
+func (j Job) selectStage() (selectedStage, error) {
+	choice := j.Form.Environment()
+	member, _ := dispatch.StageMember(choice)
+	index := j.Stages.IndexOfParallel(member)
+	if index < 0 {
+		return selectedStage{}, errNoStage(choice)
 	}
-	return options
+	return selectedStage{index, j.Stages[index]}, nil
+}
+
+func errNoStage(environment string) error {
+	return &params.InputError{Input: "environment", Problem: fmt.Sprintf("is %q, which is not in %s", environment, dispatch.StagesVariable),
+		Fix: "run gitopsctr create workflow --force"}
 }

@@ -23,14 +23,14 @@ type preview struct {
 
 // preview makes the dry run of the form in an environment. task says how it is reported, and has the limits of a converge. An error means
 // that the inputs are wrong.
-func (p part) preview(ctx context.Context, name string, task Task) (preview, error) {
-	if p.form.DeploysCommit() {
-		work := p.router().Preview(ctx, name, task.Limits)
+func (o operations) preview(ctx context.Context, name string, task Task) (preview, error) {
+	if o.form.DeploysCommit() {
+		work := o.router.Preview(ctx, name, task.Limits)
 		return preview{operation: dispatch.Converge, effects: work.EffectIDs, err: work.Err, work: work}, nil
 	}
-	task.Presets, task.Dry = []Preset{dryPreset(p.form, name)}, true
-	dry, err := p.run(ctx, task)
-	return preview{operation: p.form.Operation(), effects: dry.Last.EffectIDs, err: cmp.Or(dry.Err, dry.Unpredicted), dry: dry}, err
+	task.Presets, task.Dry = []Preset{dryPreset(o.form, name)}, true
+	dry, err := o.run(ctx, task)
+	return preview{operation: o.form.Operation(), effects: dry.Last.EffectIDs, err: cmp.Or(dry.Err, dry.Unpredicted), dry: dry}, err
 }
 
 // fails reports whether the preview has failed, or says that the operation would.
@@ -55,10 +55,10 @@ func (v preview) binding() string {
 }
 
 // checkPreviewed refuses a job that would now have an effect which its approver did not see. shown is nil for a job that is not bound.
-func (p part) checkPreviewed(ctx context.Context, shown operation.PreviewedEffects, limits stage.Limits) error {
+func (j deliverJob) checkPreviewed(ctx context.Context, shown operation.PreviewedEffects, limits stage.Limits) error {
 	if shown == nil {
 		return nil
 	}
-	now, err := p.preview(ctx, p.job.Environment, Task{Limits: limits, Quiet: true})
+	now, err := j.ops.preview(ctx, j.job.Environment, Task{Limits: limits, Quiet: true})
 	return cmp.Or(err, now.err, shown.Check(now.effects))
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
-	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -66,20 +65,6 @@ type TaskResult struct {
 	Render func(report.Run, markdown.Options) []markdown.Topic
 }
 
-// run runs a Task for the part's entries.
-func (p part) run(ctx context.Context, task Task) (TaskResult, error) {
-	task.Form, task.Describe = p.form, p.problemsOf
-	return p.runner.Run(ctx, task)
-}
-
-// reported returns the decision that reports a TaskResult as it is.
-func (p part) reported(o TaskResult) Decision {
-	if o.Idle != "" {
-		return Decision{Problems: o.Annotated.Problems}.then(p.idle(o.Idle))
-	}
-	return o.decision(p.page(o.Annotated.Environment))
-}
-
 // decision reports the TaskResult of operations that have run.
 func (o TaskResult) decision(page markdown.Options) Decision {
 	return Decision{Exit: o.Exit, Run: o.Annotated, Outputs: o.Outputs, Problems: o.Annotated.Problems, Topics: o.Render(o.Run, page)}
@@ -89,10 +74,4 @@ func (o TaskResult) decision(page markdown.Options) Decision {
 func (o TaskResult) withProblems(lists ...[]report.Problem) TaskResult {
 	o.Run.Problems = slices.Concat(lists...)
 	return o
-}
-
-// ask opens the engine of an environment for a question.
-func (p part) ask(ctx context.Context, environment string, question func(*engine.Engine) error) error {
-	status := Preset{"operation": string(params.Status), "environment": environment}
-	return p.runner.Ask(ctx, status, nil, func(e *engine.Engine, _ stage.Session) error { return question(e) })
 }

@@ -15,8 +15,8 @@ import (
 )
 
 // holdsIn returns the holds of some environments.
-func (p part) holdsIn(ctx context.Context, environments []string) (all holds.List, _ error) {
-	err := p.ask(ctx, environments[0], func(e *engine.Engine) (err error) {
+func holdsIn(ctx context.Context, runner Runner, environments []string) (all holds.List, _ error) {
+	err := ask(ctx, runner, environments[0], func(e *engine.Engine) (err error) {
 		all, err = e.Stages.HoldsIn(ctx, environments)
 		return err
 	})
@@ -29,12 +29,12 @@ type stageHolds struct {
 	err     error
 }
 
-func (p part) holdsOfStage(ctx context.Context, members []string) *stageHolds {
+func newStageHolds(ctx context.Context, runner Runner, members []string) *stageHolds {
 	s := &stageHolds{}
 	s.inForce = sync.OnceValue(func() (all holds.List) {
 		ctx, cancel := pause.WithGracePeriod(ctx) // a cancelled job has a page too
 		defer cancel()
-		all, s.err = p.holdsIn(ctx, members)
+		all, s.err = holdsIn(ctx, runner, members)
 		return all
 	})
 	return s
@@ -77,12 +77,12 @@ func (j Job) sharedHoldID() string {
 }
 
 // unknownHolds returns a warning if the form's lift names holds that are in force in none of its environments.
-func (p part) unknownHolds(ctx context.Context, environments ...string) []report.Problem {
-	named := holdsToLift(p.form)
-	if p.form.Operation() != dispatch.LiftHold || len(named) == 0 {
+func (o operations) unknownHolds(ctx context.Context, environments ...string) []report.Problem {
+	named := holdsToLift(o.form)
+	if o.form.Operation() != dispatch.LiftHold || len(named) == 0 {
 		return nil
 	}
-	inForce, err := p.holdsIn(ctx, environments)
+	inForce, err := holdsIn(ctx, o.runner, environments)
 	unknown := slices.DeleteFunc(named, func(id string) bool { return slices.Contains(inForce.IDs(), inForce.OwnIDs(id)[0]) })
 	if err != nil || len(unknown) == 0 { // the preview reports the error
 		return nil

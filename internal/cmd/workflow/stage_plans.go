@@ -39,8 +39,8 @@ type memberPlan struct {
 }
 
 // newMemberPlan sums up the plan of the form's environment.
-func (p part) newMemberPlan(plan TaskResult) memberPlan {
-	name, done := p.form.Environment(), plan.Last
+func (j deliverJob) newMemberPlan(plan TaskResult) memberPlan {
+	name, done := j.form.Environment(), plan.Last
 	var source, summary, testedAs string
 	if done.Record != nil && done.Record.Promotion != nil {
 		source = done.Record.Promotion.Source
@@ -51,10 +51,10 @@ func (p part) newMemberPlan(plan TaskResult) memberPlan {
 	if done.Promotion != nil {
 		summary = done.Promotion.Summary
 	}
-	digests := markdown.DigestsOf(p.job.Masked(plan.Run))
-	return memberPlan{Environment: name, Source: source, Idle: done.Idle, Held: p.isMember() && plan.Run.Result == report.RunHeld,
-		Effects: markdown.EffectsOfPlan(plan.Run, digests, summary, p.page(name)), Approvals: plan.Run.Approvals,
-		RequiresCodes: p.job.RequiresCodes, ID: done.PlanID, TestedAs: testedAs}
+	digests := markdown.DigestsOf(j.job.Masked(plan.Run))
+	return memberPlan{Environment: name, Source: source, Idle: done.Idle, Held: j.reporter.isMember() && plan.Run.Result == report.RunHeld,
+		Effects: markdown.EffectsOfPlan(plan.Run, digests, summary, j.reporter.pageOptions(name)), Approvals: plan.Run.Approvals,
+		RequiresCodes: j.job.RequiresCodes, ID: done.PlanID, TestedAs: testedAs}
 }
 
 // given returns the plan's approvals whose codes a form has.

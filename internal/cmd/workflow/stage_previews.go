@@ -22,40 +22,42 @@ type stagePreview struct {
 
 // previewStage previews the form's operation for each member, and starts the jobs of those that have work. A member whose rollback
 // cannot be previewed stops no other. Its job starts without a commit and refuses, so that the run does not look complete.
-func (p part) previewStage(ctx context.Context, selected selectedStage) (Decision, error) {
-	if err := p.runner.Check(deploymentPresets(p.form, selected.members[0])); err != nil { // a wrong input is reported once
+func (j routeJob) previewStage(ctx context.Context, selected selectedStage) (Decision, error) {
+	if err := j.ops.runner.Check(deploymentPresets(j.form, selected.members[0])); err != nil { // a wrong input is reported once
 		return Decision{}, err
 	}
-	all := p.previewMembers(ctx, selected.members)
+	all := j.previewMembers(ctx, selected.members)
 	d, run := Decision{Problems: all.problems}, all.page
 	bound := Bindings{Effects: all.effects.String(), Revision: all.commits.String()}
 	switch uneven := all.rollbacks.uneven(); {
 	case ctx.Err() != nil:
 		return d, ctx.Err()
 	case len(run.Pending) == 0:
-		return d.then(p.showStage(run, selected), p.idle("no environment of the stage has work")), nil
-	case p.form.Get(dispatch.Revision) == releaselookup.Previous && len(uneven) > 0:
-		return d.then(p.refuseStage(p.newStageRun(), selected, explainUnevenRollback(p.form, all.rollbacks, uneven))), nil
+		return d.merge(j.reporter.showStage(run, selected), j.reporter.nothingToDo("no environment of the stage has work")), nil
+	case j.form.Get(dispatch.Revision) == releaselookup.Previous && len(uneven) > 0:
+		cause := explainUnevenRollback(j.form, all.rollbacks, uneven)
+		return d.merge(j.reporter.refuseStage(j.reporter.newStageRun(), selected, cause)), nil
 	case len(all.failed) == len(run.Pending):
 		cause := report.Explain("nothing was changed, because the preview failed in %s", report.Names(all.failed))
-		return d.then(p.refuseStage(run, selected, cause)), nil
+		return d.merge(j.reporter.refuseStage(run, selected, cause)), nil
 	case len(bound.Effects) > maxPreviewed:
-		return d.then(p.refuseStage(run, selected, explainLargePreview().Advising("run it for one environment at a time"))), nil
+		cause := explainLargePreview().Advising("run it for one environment at a time")
+		return d.merge(j.reporter.refuseStage(run, selected, cause)), nil
 	case len(all.failed) > 0:
 		warning := report.Explain("the preview failed in %s, so the run will change only the other environments", report.Names(all.failed))
 		run.Problems = append(run.Problems, warning.Problem(report.Warning))
 	}
-	d = d.then(p.raise(run.Problems...))
-	return p.start(d.then(p.showStage(run, selected), Decision{Bindings: bound}), selected.index, run.Pending)
+	d = d.merge(j.reporter.annotate(run.Problems...))
+	return j.starter.start(d.merge(j.reporter.showStage(run, selected), Decision{Bindings: bound}), selected.index, run.Pending)
 }
 
-func (p part) previewMembers(ctx context.Context, members []string) stagePreview {
-	all := stagePreview{page: p.newStageRun(), effects: memberValues{}, commits: memberValues{}}
-	all.page.Problems = p.unknownHolds(ctx, members...)
+func (j routeJob) previewMembers(ctx context.Context, members []string) stagePreview {
+	all := stagePreview{page: j.reporter.newStageRun(), effects: memberValues{}, commits: memberValues{}}
+	all.page.Problems = j.ops.unknownHolds(ctx, members...)
 	for _, name := range members {
-		member := p.member(name)
+		member := j.forMember(name)
 		d, shown, err := member.showPreview(ctx)
-		d = member.conclude(d, err)
+		d = member.reporter.addError(d, err)
 		rollback := shown.dry.Last.Rollback
 		if rollback != nil {
 			all.rollbacks = append(all.rollbacks, memberRollback{name, *rollback})

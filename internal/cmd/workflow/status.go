@@ -12,21 +12,21 @@ import (
 )
 
 // reportStatus reports the status of the form's environment, or of all environments.
-func (p part) reportStatus(ctx context.Context) (Decision, report.Run) {
-	name := strings.TrimSuffix(p.form.Environment(), dispatch.AllStages) // an empty name selects all environments
-	done, err := p.run(ctx, Task{Presets: deploymentPresets(p.form, name)})
+func (j routeJob) reportStatus(ctx context.Context) (Decision, report.Run) {
+	name := strings.TrimSuffix(j.form.Environment(), dispatch.AllStages) // an empty name selects all environments
+	done, err := j.ops.run(ctx, Task{Presets: deploymentPresets(j.form, name)})
 	if err != nil {
-		return p.conclude(Decision{}, err), report.Run{}
+		return j.reporter.addError(Decision{}, err), report.Run{}
 	}
-	return p.reported(done), done.Run
+	return j.reporter.taskDecision(done), done.Run
 }
 
 // reportStageStatus shows the members side by side.
-func (p part) reportStageStatus(ctx context.Context, selected selectedStage) Decision {
+func (j routeJob) reportStageStatus(ctx context.Context, selected selectedStage) Decision {
 	var all Decision
 	var columns report.Overview
 	for _, name := range selected.members {
-		member, run := p.member(name).reportStatus(ctx)
+		member, run := j.forMember(name).reportStatus(ctx)
 		all.Exit = max(all.Exit, member.Exit)
 		all.Result = params.WorseResult(all.Result, run.Result)
 		all.Problems = report.MergeProblems(all.Problems, member.Problems)
@@ -42,10 +42,10 @@ func (p part) reportStageStatus(ctx context.Context, selected selectedStage) Dec
 	if len(columns) == 0 {
 		return all
 	}
-	options := p.page(selected.members[0])
-	overview := showing(markdown.Overview(columns, time.Now(), options))
-	if differences := columns.Differences(p.form.Environment()); len(differences) > 0 {
-		overview = overview.then(showing(markdown.StageDifferences(differences, options)))
+	options := j.reporter.pageOptions(selected.members[0])
+	overview := pageOf(markdown.Overview(columns, time.Now(), options))
+	if differences := columns.Differences(j.form.Environment()); len(differences) > 0 {
+		overview = overview.withTopics(markdown.StageDifferences(differences, options))
 	}
-	return overview.then(all)
+	return overview.merge(all)
 }

@@ -20,26 +20,27 @@ type trackingRouter struct {
 
 // followStages runs a job of a run through all stages, and then reports the unfinished promotions. The last job of a scheduled run fails
 // for them and for outdated templates, so that nobody forgets one. An earlier job must pass, or no later stage would start.
-func (p part) followStages(ctx context.Context, do func(context.Context, *trackingRouter) (Decision, error)) Decision {
-	router := &trackingRouter{Router: p.router()}
-	router.Unattended, router.Found = p.form.IsZero(), router.keep
+func (s starter) followStages(ctx context.Context, do func(context.Context, *trackingRouter) (Decision, error)) Decision {
+	router := &trackingRouter{Router: s.ops.router}
+	router.Unattended, router.Found = s.form.IsZero(), router.keep
 	router.Warned = func(problems []report.Problem) { router.problems = append(router.problems, problems...) }
-	d := p.conclude(do(ctx, router))
-	isLastScheduledJob := p.job.Trigger.Scheduled && d.Next.Stage == 0
+	d := s.reporter.addError(do(ctx, router))
+	isLastScheduledJob := s.job.Trigger.Scheduled && d.Next.Stage == 0
 	for _, promotion := range router.unfinished {
 		problem := promotion.Explain().Problem(report.Warning)
 		if isLastScheduledJob && !promotion.Active {
 			problem.Severity = report.Error
-			d = d.then(Decision{Exit: params.ExitFailed, Result: report.RunFailed, KeepsLists: d.hasRun()})
+			d = d.merge(Decision{Exit: params.ExitFailed, Result: report.RunFailed, KeepsLists: d.hasRun()})
 		}
-		d = d.then(p.raise(problem), showing(markdown.UnfinishedPromotion(promotion.Environment, problem, p.page(promotion.Environment))))
+		d = d.merge(s.reporter.annotate(problem))
+		d = d.withTopics(markdown.UnfinishedPromotion(promotion.Environment, problem, s.reporter.pageOptions(promotion.Environment)))
 	}
-	if !isLastScheduledJob || p.job.peerMayStartNextStage() {
+	if !isLastScheduledJob || s.job.peerMayStartNextStage() {
 		return d
 	}
 	for _, problem := range report.OutdatedTemplates(slices.Concat(d.Problems, router.problems)) {
-		d = d.then(Decision{Exit: params.ExitFailed, Result: report.RunFailed, KeepsLists: d.hasRun()}, p.raise(problem),
-			showing(markdown.OutdatedTemplate(problem, p.job.Page)))
+		d = d.merge(Decision{Exit: params.ExitFailed, Result: report.RunFailed, KeepsLists: d.hasRun()}, s.reporter.annotate(problem)).
+			withTopics(markdown.OutdatedTemplate(problem, s.job.Page))
 	}
 	return d
 }

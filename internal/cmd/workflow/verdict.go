@@ -7,8 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A continuation says how a run continues after the plans of its promotion.
-type continuation struct {
+// A verdict says how a run continues after the plans of its promotion.
+type verdict struct {
 	ruling ruling
 	// plans are those with work. id names them all, and is zero if no single ID can.
 	plans []memberPlan
@@ -32,8 +32,8 @@ const (
 )
 
 // judge returns the verdict on the plans of a form: that of its environment, or those of the members of its stage.
-func judge(f dispatch.Run, all []memberPlan) continuation {
-	v := continuation{plans: slices.DeleteFunc(slices.Clone(all), func(plan memberPlan) bool { return plan.Idle || plan.Held })}
+func judge(f dispatch.Run, all []memberPlan) verdict {
+	v := verdict{plans: slices.DeleteFunc(slices.Clone(all), func(plan memberPlan) bool { return plan.Idle || plan.Held })}
 	var needed []report.ApprovalCode
 	for _, plan := range v.plans {
 		needed = append(needed, plan.Approvals...)

@@ -5,38 +5,28 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// router returns the router of the run. Operations other than converge, and a job that chooses its commit, have no limits.
-func (p part) router() stage.Router {
-	router := stage.Router{Stages: p.job.Stages, Commit: p.job.Trigger.Commit, Log: p.note, Open: p.openSession}
-	branch, onBranch := strings.CutPrefix(p.job.Trigger.Ref, "refs/heads/")
-	if onBranch && !p.job.ChoosesCommit && p.form.DeploysCommit() {
-		router.Branch = branch
-	}
-	return router
-}
-
-// openSession opens the engine for the run's converge of an environment, and calls use in place of that converge. It reports nothing.
-func (p part) openSession(ctx context.Context, environment string, fixed records.ExternalReceipts, use func(stage.Session) error) error {
-	return p.runner.Ask(ctx, deploymentPresets(p.form, environment)[0], fixed, func(_ *engine.Engine, s stage.Session) error {
-		s.Converge.IdentifiesEffects = !p.form.FollowsStages()
-		return use(s)
-	})
+// A starter finds the environments that have work, and names their jobs in a Decision, so that the workflow starts them next.
+type starter struct {
+	job      Job
+	form     dispatch.Run
+	ops      operations
+	reporter reporter
 }
 
 // startNextStage starts the first stage with work, from the index first on. That is 0 in the job route.
 //
 // If only held work is found, route fails, so that the run does not look like a deployment. It only warns after a push that has no part in
 // that work. So does a stage's job: it has deployed its own environment, whose tests must run.
-func (p part) startNextStage(ctx context.Context, router *trackingRouter, first int) (Decision, error) {
+func (s starter) startNextStage(ctx context.Context, router *trackingRouter, first int) (Decision, error) {
 	next, err := router.Next(ctx, first)
 	switch {
 	case err != nil:
@@ -48,14 +38,14 @@ func (p part) startNextStage(ctx context.Context, router *trackingRouter, first 
 			names = append(names, work.Environment)
 			plans = append(plans, stagePlan(work))
 		}
-		if err := p.checkServed(next.Index, names); err != nil && first > 0 { // this job has deployed its own environment
-			return p.raise(report.Problem{Severity: report.Warning, Message: err.Error()}), nil
+		if err := s.checkServed(next.Index, names); err != nil && first > 0 { // this job has deployed its own environment
+			return s.reporter.annotate(report.Problem{Severity: report.Warning, Message: err.Error()}), nil
 		}
-		return p.start(p.announce(plans...), next.Index, names)
+		return s.start(s.reporter.announce(plans...), next.Index, names)
 	case next.Declined != nil:
-		before := p.job.Trigger.Before
+		before := s.job.Trigger.Before
 		fails := first == 0 && (before == "" || router.StopsPush(ctx, next, before))
-		d := p.reportDeclined(ctx, router.Router, *next.Declined, fails)
+		d := s.reportDeclined(ctx, router.Router, *next.Declined, fails)
 		if first == 0 && d.passes() {
 			d.Result = report.RunHeld
 		}
@@ -63,13 +53,14 @@ func (p part) startNextStage(ctx context.Context, router *trackingRouter, first 
 	case first == 0 && len(router.unfinished) > 0:
 		return Decision{Result: report.RunUnchanged}, nil
 	case first == 0:
-		return showing(markdown.NothingToDeploy(next.AwaitPromotion)).then(p.idle("no stage has work that this run would deploy")), nil
+		page := pageOf(markdown.NothingToDeploy(next.AwaitPromotion))
+		return page.merge(s.reporter.nothingToDo("no stage has work that this run would deploy")), nil
 	}
 	return Decision{}, nil
 }
 
 // reportDeclined says why an environment is not deployed. A hold is only a warning, unless fails is set.
-func (p part) reportDeclined(ctx context.Context, router stage.Router, work stage.Work, fails bool) Decision {
+func (s starter) reportDeclined(ctx context.Context, router stage.Router, work stage.Work, fails bool) Decision {
 	consequence := ""
 	if work.State.Stops() && router.LaterStageWaits(ctx, router.Stages.Index(work.Environment)) {
 		consequence = ", so no later stage starts"
@@ -82,11 +73,12 @@ func (p part) reportDeclined(ctx context.Context, router stage.Router, work stag
 	for _, why := range explainDeclined(work, consequence) {
 		problems = append(problems, why.Problem(severity))
 	}
-	d := p.raise(problems...).then(showing(markdown.Declined(work.Environment, p.page(work.Environment), problems...)))
+	d := s.reporter.annotate(problems...)
+	d = d.withTopics(markdown.Declined(work.Environment, s.reporter.pageOptions(work.Environment), problems...))
 	if severity == report.Warning {
 		return d
 	}
-	return d.then(failure())
+	return d.merge(failure())
 }
 
 // explainDeclined words the reasons why an environment is not deployed. consequence continues that statement. The services that a converge
@@ -113,14 +105,6 @@ func explainDeclined(work stage.Work, consequence string) []*report.Explanation 
 	return all
 }
 
-// bindingStages returns the environments that limit the job of an environment in the stage with the index own.
-func (p part) bindingStages(own int, environment string) []string {
-	if f := p.form; !f.FollowsStages() && f.Get(dispatch.Approve) == "" { // it bypasses the earlier stages on purpose
-		return nil
-	}
-	return p.job.Stages.Before(own, environment)
-}
-
 // stagePlan returns the page about a job's work.
 func stagePlan(work stage.Work) markdown.StagePlan {
 	if len(work.Objections) == 0 {
@@ -130,36 +114,55 @@ func stagePlan(work stage.Work) markdown.StagePlan {
 	return markdown.StagePlan{Run: report.Run{Environment: work.Environment, Result: report.RunStale, Problems: []report.Problem{warning}}}
 }
 
-// announce shows the work of the next job. It needs at least one plan.
-func (p part) announce(plans ...markdown.StagePlan) Decision {
-	return showing(markdown.NextStage(plans, p.page(plans[0].Environment))...)
-}
-
 // startSelected completes a decision with the start of the form's environment. planned are the approvals that this job's plan needs.
-func (p part) startSelected(ctx context.Context, d Decision, planned []report.ApprovalCode) (Decision, error) {
-	name := p.form.Environment()
-	index := p.job.Stages.Index(name)
+func (s starter) startSelected(ctx context.Context, d Decision, planned []report.ApprovalCode) (Decision, error) {
+	name := s.form.Environment()
+	index := s.job.Stages.Index(name)
 	if index < 0 {
 		return d, errNoStage(name)
 	}
-	return p.start(p.announceApprovals(ctx, name, planned).then(d), index, []string{name})
+	return s.start(s.announceApprovals(ctx, name, planned).merge(d), index, []string{name})
 }
 
 // start completes a decision with the start of some environments of the stage with an index.
-func (p part) start(d Decision, index int, environments []string) (Decision, error) {
-	if err := p.checkServed(index, environments); err != nil {
+func (s starter) start(d Decision, index int, environments []string) (Decision, error) {
+	if err := s.checkServed(index, environments); err != nil {
 		return d, err
 	}
-	p.note("next: " + strings.Join(environments, ", "))
-	return d.then(Decision{Next: Next{Stage: index + 1, Environments: environments}}), nil
+	s.reporter.note("next: " + strings.Join(environments, ", "))
+	return d.merge(Decision{Next: Next{Stage: index + 1, Environments: environments}}), nil
 }
 
 // checkServed returns an error if the workflow's file has no job for some environments of the stage with an index.
-func (p part) checkServed(index int, environments []string) error {
-	unserved := p.job.Definition.Unserved(p.job.Stages, index, environments)
+func (s starter) checkServed(index int, environments []string) error {
+	unserved := s.job.Definition.Unserved(s.job.Stages, index, environments)
 	if len(unserved) == 0 {
 		return nil
 	}
 	return report.Explain("this workflow has no job for %s in stage %d of `%s`", report.Names(unserved), index+1, dispatch.StagesVariable).
 		Advising("merge the result of `gitopsctr create workflow --force`").Err()
+}
+
+// announceApprovals shows the approvers of an environment's job what the approval codes of the form allow, whatever its operation is.
+// planned are the approvals of this run's plan, which is newer than any record.
+func (s starter) announceApprovals(ctx context.Context, name string, planned []report.ApprovalCode) Decision {
+	codes := s.form.Codes()
+	if len(codes) == 0 {
+		return Decision{}
+	}
+	var approvals []report.ApprovalCode
+	err := ask(ctx, s.ops.runner, name, func(e *engine.Engine) (err error) {
+		approvals, err = e.Stages.ExplainCodes(ctx, environment.Target{Environment: name}, codes)
+		return err
+	})
+	if err != nil {
+		approvals = stage.UnrecordedCodes(codes)
+	}
+	for _, newer := range planned {
+		if i := slices.IndexFunc(approvals, func(a report.ApprovalCode) bool { return a.Code == newer.Code }); i >= 0 {
+			approvals[i] = newer
+		}
+	}
+	d := warningOf(err, "the summary does not say what the approval codes approve")
+	return d.withTopics(markdown.Approvals(name, approvals, s.job.Page))
 }
