@@ -12,6 +12,7 @@ package action
 import (
 	"context"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/sethvargo/go-githubactions"
@@ -19,8 +20,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/workflow"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/export"
 )
 
 // heartbeat is the interval between progress lines of a running driver.
@@ -109,4 +112,27 @@ func (s *step) note(text string) { s.logNote(report.Note{Word: "NOTE", Text: tex
 func (s *step) logNote(note report.Note) {
 	s.log.resume()
 	newSink(s.log).Event(note)
+}
+
+// annotations returns the annotations of the step. A plan reads the merge commit of its pull request, but the forge shows annotations on
+// the lines of the head, so those of a plan are moved there. One whose line the head lacks marks only the file.
+func (b *batch) annotations(ctx context.Context, ops Operations) []export.Annotation {
+	annotations := export.Annotations(b.all)
+	call, isPlan := b.last.Call.(*planCall)
+	head := b.event.Proposal.SHA
+	mayBeMerge := isPlan && call.Unmerged && call.Candidate == "" && head != "" && call.SourceRevision != head
+	if !mayBeMerge || !slices.ContainsFunc(annotations, func(a export.Annotation) bool { return a.Line > 0 }) {
+		return annotations
+	}
+	// If the repository cannot be opened, the plan has already failed with that error.
+	_ = askAfter(ctx, ops, b.last, func(e *engine.Engine) error {
+		inHead := e.Checkout.LinesInHead(ctx, call.SourceRevision, head)
+		for i, a := range annotations {
+			if inHead != nil && a.Line > 0 {
+				annotations[i].Line = inHead(a.File, a.Line)
+			}
+		}
+		return nil
+	})
+	return annotations
 }
