@@ -128,7 +128,8 @@ func functionsOf(files []*ast.File) map[string]*ast.FuncDecl {
 	return functions
 }
 
-// construction returns the functions that construct the Engine: Open, wire, and all that they call. It returns nil for a package without wire.
+// construction returns the functions that construct the Engine: Open, wire, and all that they call. It returns nil for a package
+// without wire.
 func construction(functions map[string]*ast.FuncDecl) (found []*ast.FuncDecl) {
 	if functions["e.wire"] == nil {
 		return nil

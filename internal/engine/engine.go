@@ -129,8 +129,8 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		return nil, errors.Join(err, store.Close())
 	}
 	log := &eventLog{masker: c.Masker, sink: c.Sink}
-	guard := secrets.NewGuard(secrets.Config{Job: c.Env, Mask: c.Masker, WorkflowSecrets: c.WorkflowSecrets, Drivers: c.Drivers, Store: store,
-		InstallSops: c.InstallSops, Directory: c.Directory})
+	guard := secrets.NewGuard(secrets.Config{Job: c.Env, Mask: c.Masker, WorkflowSecrets: c.WorkflowSecrets, Drivers: c.Drivers,
+		Store: store, InstallSops: c.InstallSops, Directory: c.Directory})
 	environments := &environment.Repository{Store: store, Queue: push.NewQueue(store, c.BatchWait), Work: work.tree,
 		Remote: cmp.Or(c.Git.RemoteName, "origin"), Job: c.Job, Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner,
 		LostPin: log.lostPin, OnInvalid: log.invalidRules, OnRead: guard.DeclareDesired, CheckKind: kindCheck(c.Drivers)}
@@ -142,8 +142,9 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Commit: c.Controller.Revision, Scaffolding: setup.Checks()}
 	// The runner only reads documents. Building a candidate from them needs the runner in turn, to render payloads.
 	executor := runner.New(runner.Config{Settings: c.Settings, Environments: environments, Root: work.root, Repository: webAddress(store),
-		Emit: log.emit, Analyzer: analyzer, ForeignEdits: inputs.NewForeignEdits(documents.NewComparer()), NewComparer: documents.NewComparer,
-		Unpublished: releaselookup.DocumentFinder{Reader: documents.Trial()}.Unpublished, NewCounterpartFinder: documents.NewCounterpartFinder,
+		Emit: log.emit, Analyzer: analyzer, ForeignEdits: inputs.NewForeignEdits(documents.NewComparer()),
+		NewComparer: documents.NewComparer, NewCounterpartFinder: documents.NewCounterpartFinder,
+		Unpublished: releaselookup.DocumentFinder{Reader: documents.Trial()}.Unpublished,
 	}, guard)
 	changes := &publish.Publisher{Environments: environments, Emit: log.emit, Mask: c.Masker.String, By: c.Controller.By,
 		OpenForge: c.OpenForge}

@@ -40,8 +40,8 @@ func (l *eventLog) lostPin(pin pins.Pin) {
 
 // invalidRules implements environment.Repository.OnInvalid.
 func (l *eventLog) invalidRules(name, branch string, problem error) {
-	fact := report.Explain("`%s` has an invalid configuration for `%s`, so only its `destroy` applies, with the rules of the last valid version",
-		branch, name)
+	fact := report.Explain(
+		"`%s` has an invalid configuration for `%s`, so only its `destroy` applies, with the rules of the last valid version", branch, name)
 	l.emit(fact.Quoting(problem.Error()).Advising("correct it, or upgrade gitopsctr if a later release wrote it").Problem(report.Warning))
 }
 

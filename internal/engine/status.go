@@ -42,7 +42,8 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	e.log.emit(report.RunStarted{Operation: report.OpStatus, Environment: r.Environment, Unit: strings.Join(slices.Concat(r.Units, r.Stacks), ", ")})
+	e.log.emit(report.RunStarted{Operation: report.OpStatus, Environment: r.Environment,
+		Unit: strings.Join(slices.Concat(r.Units, r.Stacks), ", ")})
 	if r.Strict {
 		if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
 			return operation.Outcome{}, err

@@ -17,7 +17,8 @@ type InvalidError struct{ Count int }
 func (e *InvalidError) Error() string { return wording.Count(e.Count, "error") }
 
 func (e *Engine) validator() validation.Validator {
-	return validation.Validator{Repository: e.environments, Root: e.worktree.root, Drivers: e.Drivers, Sources: e.worktree.sources, Scaffolding: setup.Checks()}
+	return validation.Validator{Repository: e.environments, Root: e.worktree.root, Drivers: e.Drivers, Sources: e.worktree.sources,
+		Scaffolding: setup.Checks()}
 }
 
 // Validate checks the documents in the worktree. It reads branches from the clone and never contacts the remote.
@@ -39,6 +40,7 @@ func (e *Engine) Validate(ctx context.Context, r validation.Request) (operation.
 	if run.Result == report.RunFailed {
 		return operation.Outcome{Run: run}, &InvalidError{Count: found.Errors}
 	}
-	e.log.emit(report.Notef("VALID", "%s across %s", wording.Count(found.Documents, "document"), wording.Count(found.Environments, "environment")))
+	e.log.emit(report.Notef("VALID", "%s across %s", wording.Count(found.Documents, "document"),
+		wording.Count(found.Environments, "environment")))
 	return operation.Outcome{Run: run}, nil
 }

@@ -22,8 +22,8 @@ import (
 // A LiftFunc returns the effect of --lift-hold on the view of a build, given its Result.
 type LiftFunc func(Result) holds.Lift
 
-// BuildAroundHolds builds the candidate without the services of Request.LeaveOut, and without those that the guard NotHeld would refuse. If only
-// held services and those that wait with them remain, it leaves none out, and that guard refuses the request as a whole.
+// BuildAroundHolds builds the candidate without the services of Request.LeaveOut, and without those that the guard NotHeld would refuse.
+// If only held services and those that wait with them remain, it leaves none out, and that guard refuses the request as a whole.
 //
 // Request.LeaveOut must have the services that wait with its own, because only its author knows what those would have got.
 //

@@ -30,7 +30,8 @@ func (s Search) PreviousState(ctx context.Context, repeated bool) (history.Previ
 		return history.Previous{}, fmt.Errorf("%s has no previous state of %s that was deployed and not rolled back; history --complete lists all deployed states",
 			s.View.Environment, subject)
 	}
-	s.Reader.Log.Emit(report.Notef("RELEASE", "the previous state is the desired commit %s", report.Abbreviate(previous.Revision)).AsRoutine())
+	s.Reader.Log.Emit(report.Notef("RELEASE", "the previous state is the desired commit %s",
+		report.Abbreviate(previous.Revision)).AsRoutine())
 	return previous, nil
 }
 

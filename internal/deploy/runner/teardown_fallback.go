@@ -17,7 +17,7 @@ import (
 
 // A marked Unit is pinned to its source revision. If that source is invalid or protects its resources, the teardown could never
 // succeed. It is therefore retried once with the run's revision, provided that the state location is the same. If no source gets as far
-// as a plan, the last resort is the Unit as it was last deployed; see teardown_deployed.go.
+// as a plan, the last resort is the Unit as it was last deployed; see asLastDeployed.
 
 // reportTeardown is reportCall for a teardown or its plan. After a failure, it tries the other versions of the Unit. It also returns the
 // error of the last call.
