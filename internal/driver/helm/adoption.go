@@ -1,56 +1,54 @@
 package helm
 
 import (
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 // This file has the warnings for an application that another tool has deployed before.
 
-// warnAboutUnadopted warns about the objects that Argo CD or Flux will still have fields of. It runs before conflicts fail a step,
-// because it names the remedy for those with these tools.
-func (o *operation) warnAboutUnadopted(in *intent) {
-	o.out.WarnAll(in.unadopted.Warnings(o.unit)...)
-}
-
-// warnAboutAdoption warns about hooks that were written for Argo CD.
-func (o *operation) warnAboutAdoption(in *intent) {
-	if in.writer == nil || in.step == restore { // the chart was not rendered, or nothing changes
-		return
+// ignoredHooks warns about hooks that were written for Argo CD.
+func (a advisor) ignoredHooks() (warnings []string) {
+	if a.preview.writer == nil || a.preview.step == restore { // the chart was not rendered, or nothing changes
+		return nil
 	}
-	for _, obj := range in.rendering.objects {
+	for _, obj := range a.preview.rendering.objects {
 		if warning := obj.IgnoredHookWarning(true); warning != "" {
-			o.out.Warn("%s", warning)
+			warnings = append(warnings, warning)
 		}
 	}
+	return warnings
 }
 
-// warnAboutMissingValues names the values that a release was given before the Unit took it, and that the Unit lacks. They
+// missingValues names the values that a release was given before the Unit took it, and that the Unit lacks. They
 // often come from the --set flags of a job. In an adoption it also names those that the Unit sets differently. It prints only their
 // keys, because any of them may be a secret.
-func (o *operation) warnAboutMissingValues(in *intent) {
-	current := o.history.current()
-	if current == nil || !o.takesRelease(o.unit) {
-		return
+func (s *liveRelease) missingValues(u driver.Unit, v values) (warnings []string) {
+	current := s.history.current()
+	if current == nil || !s.takesRelease(u) {
+		return nil
 	}
 	const shown = 50
 	var findings []string
-	missing, differing := compareKeys("", current.Config, in.values.tree)
+	missing, differing := compareKeys("", current.Config, v.tree)
 	if len(missing) > 0 {
 		findings = append(findings, "values that the Unit lacks: "+wording.Some(missing, shown))
 	}
-	if len(differing) > 0 && o.expectsApplication() {
+	if len(differing) > 0 && s.expectsApplication(u) {
 		findings = append(findings, "other values for: "+wording.Some(differing, shown))
 	}
-	if len(findings) > 0 {
-		o.out.Warn("the live release has %s; to keep them, add them to values or secretValues; "+
-			"to see them, run helm get values %s --namespace %s%s --revision %d",
-			strings.Join(findings, ", and "), o.spec.ReleaseName, o.spec.Namespace, o.spec.contextFlag("--kube-context"), current.Version)
+	if len(findings) == 0 {
+		return nil
 	}
+	return []string{fmt.Sprintf("the live release has %s; to keep them, add them to values or secretValues; "+
+		"to see them, run helm get values %s --namespace %s%s --revision %d",
+		strings.Join(findings, ", and "), s.spec.ReleaseName, s.spec.Namespace, s.spec.contextFlag("--kube-context"), current.Version)}
 }
 
 // compareKeys returns the keys of given that present lacks, and those for which it has another value, in the notation of --set.

@@ -25,23 +25,23 @@ type applyMethod struct {
 // switches reports whether the step changes the release to server-side apply.
 func (m applyMethod) switches() bool { return len(m.unpatchable) > 0 }
 
-// chooseApplyMethod returns the method for an intent whose objects are known.
-func (o *operation) chooseApplyMethod(in *intent) applyMethod {
-	if in.step == install || isServerSide(cmp.Or(in.target, o.history.last())) {
+// chooseApplyMethod returns the method for an intent with its objects.
+func (s *liveRelease) chooseApplyMethod(in intent, objects []object) applyMethod {
+	if in.step == install || isServerSide(cmp.Or(in.target, s.history.last())) {
 		return applyMethod{serverSide: true}
 	}
-	if o.cluster == nil || (in.step != upgrade && in.step != rollback) {
+	if s.cluster == nil || (in.step != upgrade && in.step != rollback) {
 		return applyMethod{}
 	}
 	var applied []object
-	for _, revision := range o.history.live() {
-		if revision == o.history.current() || isServerSide(revision) { // a rollback must also undo a failed switch
-			objects, _ := o.parser.objectsOf(revision.Manifest) // the comparison reports a damaged revision
-			applied = append(applied, objects...)
+	for _, revision := range s.history.live() {
+		if revision == s.history.current() || isServerSide(revision) { // a rollback must also undo a failed switch
+			stored, _ := s.parser.objectsOf(revision.Manifest) // the comparison reports a damaged revision
+			applied = append(applied, stored...)
 		}
 	}
 	var m applyMethod
-	for _, next := range in.rendering.objects {
+	for _, next := range objects {
 		isUnpatchable := func(from object) bool {
 			return from.Key() == next.Key() && from.Content != next.Content && !canPatch(from, next)
 		}

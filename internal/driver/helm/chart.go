@@ -35,12 +35,12 @@ func newLoader(u driver.Unit, s spec, charts *chartrepo.Client) *loader {
 
 // chartUnknown reports whether the chart's address or a registry password is still a placeholder. That happens in a plan, when
 // another Unit has yet to produce the value.
-func (l *loader) chartUnknown() bool {
-	if n := l.unit.Spec.Get("chart"); n != nil && len(expression.Placeholders(n)) > 0 {
+func chartUnknown(u driver.Unit) bool {
+	if n := u.Spec.Get("chart"); n != nil && len(expression.Placeholders(n)) > 0 {
 		return true
 	}
-	for _, entry := range l.spec.ChartLogins {
-		if l.unit.Secrets[entry.Value.Password].Text() == expression.Placeholder {
+	for _, entry := range decodeSpec(u.Spec).ChartLogins {
+		if u.Secrets[entry.Value.Password].Text() == expression.Placeholder {
 			return true
 		}
 	}
@@ -70,9 +70,9 @@ type loadedChart struct {
 	files *helmchart.Chart
 }
 
-// hasChart reports whether an intent's loaded chart is the one with an ID, apart from the values files of other environments. earlier has
+// hasChart reports whether the loaded chart is the one with an ID, apart from the values files of other environments. earlier has
 // the files of that one.
-func (l *loader) hasChart(in *intent, id chartID, earlier *helmchart.Chart) bool {
+func (l *loader) hasChart(in inputs, id chartID, earlier *helmchart.Chart) bool {
 	if in.chart.id == id {
 		return true
 	}
@@ -156,11 +156,9 @@ func (l *loader) source() (chart.Request, error) {
 }
 
 // checkArchives refuses a chart at source.path whose vendored dependencies have become outdated since the last deployment.
-func (o *operation) checkArchives(ctx context.Context) error {
-	if o.spec.Chart != nil {
-		return nil
+func (l *loader) checkArchives(ctx context.Context) (warnings []string, _ error) {
+	if l.spec.Chart != nil {
+		return nil, nil
 	}
-	warnings, err := chart.CheckArchives(ctx, o.unit)
-	o.out.WarnAll(warnings...)
-	return err
+	return chart.CheckArchives(ctx, l.unit)
 }

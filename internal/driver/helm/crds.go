@@ -12,10 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 // This file handles the crds/ directory of a chart. Its CustomResourceDefinitions are not part of the release, and other releases
@@ -68,68 +68,50 @@ func servedBy(crds []object) (versions []string) {
 	return versions
 }
 
-// definitions returns the objects of crds/ that the step may apply. A step that does not apply the directory still restores a
-// deleted CRD if one of the release's objects needs it.
-func (c *comparer) definitions() []object {
-	r := c.intent.rendering
-	if c.spec.appliesCRDs(c.intent.step, c.rolledBack) {
-		return r.crds
-	}
-	var missing []object
-	for _, crd := range r.crds {
-		needsIt := func(obj object) bool {
-			return obj.Key().GroupKind == manifest.DefinedKind(crd.Content) && c.lacksType(obj.ID)
-		}
-		if slices.ContainsFunc(r.objects, needsIt) {
-			missing = append(missing, crd)
-		}
-	}
-	return missing
-}
-
 // replacesDefinition reports whether the step applies an object of crds/ over the live one. That needs the setting "crds: upgrade"
 // and a definition that differs. An installation leaves a definition that would only lose fields, because it is probably newer and
-// in use by another release.
-func (c *comparer) replacesDefinition(e *effect) bool {
+// in use by another release; the result then has a warning.
+func (c *objectComparer) replacesDefinition(e effect) (bool, []transcript.Warning) {
 	versions := func(crd *unstructured.Unstructured) any { return manifest.ValueAt(crd.Object, "/spec/versions") }
 	next := e.next.Content
 	if c.spec.CRDs != upgradeCRDs || c.rolledBack {
-		return false
+		return false, nil
 	}
 	if managed.Contains(e.live.Object, next.Object) && reflect.DeepEqual(versions(e.live), versions(next)) {
-		return false
+		return false, nil
 	}
-	if added, lost := diff.DefinedFields(e.live, next); c.intent.step == install && len(lost) > 0 && len(added) == 0 {
-		c.out.Warn("%s stays as it is, because the chart's definition lacks %s", e, wording.Some(lost, 5))
-		return false
+	if added, lost := diff.DefinedFields(e.live, next); c.step == install && len(lost) > 0 && len(added) == 0 {
+		warning := transcript.Warningf("%s stays as it is, because the chart's definition lacks %s", e.ID, wording.Some(lost, 5))
+		return false, []transcript.Warning{warning}
 	}
-	return true
+	return true, nil
 }
 
-// warnAboutCRDs warns about the CRDs in crds/ that differ from the cluster and that the step does not apply. A Unit that sets crds
-// has made its choice and gets no warning.
-func (c *comparer) warnAboutCRDs(ctx context.Context) {
-	if c.spec.CRDs != "" {
-		return
+// crdWarnings returns the warning about the CRDs in crds/ that differ from the cluster and that the step does not apply, if any. A Unit
+// that sets crds has made its choice and gets no warning.
+func (p *preview) crdWarnings(ctx context.Context) []string {
+	if p.release.spec.CRDs != "" {
+		return nil
 	}
 	var outdated []string
-	for _, crd := range c.intent.rendering.crds {
-		if c.intent.leavesOutdated(ctx, c.cluster, crd) {
+	for _, crd := range p.rendering.crds {
+		if p.leavesOutdated(ctx, crd) {
 			outdated = append(outdated, crd.Name)
 		}
 	}
-	if len(outdated) > 0 {
-		c.out.Warn("Helm does not upgrade the crds/ directory, which differs from the cluster for %s; set crds to upgrade to apply it, "+
-			"or to install to keep the definitions", wording.Some(outdated, 5))
+	if len(outdated) == 0 {
+		return nil
 	}
+	return []string{fmt.Sprintf("Helm does not upgrade the crds/ directory, which differs from the cluster for %s; "+
+		"set crds to upgrade to apply it, or to install to keep the definitions", wording.Some(outdated, 5))}
 }
 
 // leavesOutdated reports whether an object of crds/ differs from the cluster, and the step does not apply it.
-func (in *intent) leavesOutdated(ctx context.Context, c *cluster.Cluster, crd object) bool {
-	if slices.ContainsFunc(in.effects, func(e effect) bool { return e.ID == crd.ID }) {
+func (p *preview) leavesOutdated(ctx context.Context, crd object) bool {
+	if slices.ContainsFunc(p.effects, func(e effect) bool { return e.ID == crd.ID }) {
 		return false
 	}
-	live, err := c.Get(ctx, crd.ID)
+	live, err := p.release.cluster.Get(ctx, crd.ID)
 	if err != nil { // advice is not worth failing a plan
 		return false
 	}
@@ -137,10 +119,12 @@ func (in *intent) leavesOutdated(ctx context.Context, c *cluster.Cluster, crd ob
 }
 
 // crdRemedy returns the remedy for a failed object if the step leaves the definition of its kind outdated, and otherwise "".
-func (s *liveRelease) crdRemedy(ctx context.Context, in *intent, failed manifest.ID) string {
-	for _, crd := range in.rendering.crds {
-		if s.spec.CRDs != upgradeCRDs && manifest.DefinedKind(crd.Content) == failed.Key().GroupKind && in.leavesOutdated(ctx, s.cluster, crd) {
-			return "set crds: upgrade in the Unit, because the cluster's definition of " + failed.Kind + " differs from the one in the chart's crds/ directory"
+func (p *preview) crdRemedy(ctx context.Context, failed manifest.ID) string {
+	for _, crd := range p.rendering.crds {
+		definesIt := manifest.DefinedKind(crd.Content) == failed.Key().GroupKind
+		if p.release.spec.CRDs != upgradeCRDs && definesIt && p.leavesOutdated(ctx, crd) {
+			return "set crds: upgrade in the Unit, because the cluster's definition of " + failed.Kind +
+				" differs from the one in the chart's crds/ directory"
 		}
 	}
 	return ""
@@ -150,7 +134,7 @@ func (s *liveRelease) crdRemedy(ctx context.Context, in *intent, failed manifest
 // which overwrites the CRDs of other releases at an installation and applies none at an upgrade.
 func (d *deployer) applyCRDs(ctx context.Context) error {
 	var bodies []*unstructured.Unstructured
-	for _, e := range d.intent.effects {
+	for _, e := range d.preview.effects {
 		if !e.shared || e.ID == d.spec.namespaceID() {
 			continue
 		}
@@ -162,7 +146,7 @@ func (d *deployer) applyCRDs(ctx context.Context) error {
 			bodies = append(bodies, e.next.Body())
 		case e.live == nil: // another Unit has created it since the preview, so it stays as it is
 		default:
-			bodies = append(bodies, d.intent.writer.prepareShared(ctx, e.next.Body(), live).body)
+			bodies = append(bodies, d.preview.writer.prepareShared(ctx, e.next.Body(), live).body)
 		}
 	}
 	if len(bodies) == 0 {

@@ -20,18 +20,18 @@ const deferredLabel = "gitopsctr.io/deletion-deferred"
 
 // withDeferred adds a removal to the candidates for each object whose deletion an earlier step has deferred. A drift repair deletes
 // nothing, so it leaves them.
-func (c *comparer) withDeferred(ctx context.Context, all []*effect) ([]*effect, error) {
-	if c.cluster == nil || c.preserves || c.intent.step == restore || c.intent.step == install {
+func (f candidateFinder) withDeferred(ctx context.Context, all []*candidate) ([]*candidate, error) {
+	if f.cluster == nil || f.mode.Preserve || f.step == restore || f.step == install {
 		return all, nil
 	}
-	labelled, err := c.listLabelled(ctx, all)
+	labelled, err := f.listLabelled(ctx, all)
 	if err != nil {
 		return nil, err
 	}
 	for _, live := range labelled {
 		id := manifest.IDOf(&live)
-		isCandidate := slices.ContainsFunc(all, func(e *effect) bool { return e.Key() == id.Key() })
-		if isCandidate || !c.spec.owns(&live) || meantToBeKept(&live) {
+		isCandidate := slices.ContainsFunc(all, func(c *candidate) bool { return c.Key() == id.Key() })
+		if isCandidate || !f.spec.owns(&live) || meantToBeKept(&live) {
 			continue
 		}
 		// Plans show none of its content, because the revision that says which fields are secret may be gone.
@@ -39,22 +39,22 @@ func (c *comparer) withDeferred(ctx context.Context, all []*effect) ([]*effect, 
 		bare.SetGroupVersionKind(id.GVK())
 		bare.SetNamespace(id.Namespace)
 		bare.SetName(id.Name)
-		all = append(all, &effect{Change: diff.Change{ID: id, Before: bare}, deferred: true})
+		all = append(all, &candidate{ID: id, last: bare})
 	}
 	return all, nil
 }
 
 // listLabelled returns the objects with deferredLabel in the namespaces of the release and of the candidates.
-func (c *comparer) listLabelled(ctx context.Context, candidates []*effect) (labelled []unstructured.Unstructured, _ error) {
-	namespaces := []string{c.spec.Namespace}
-	for _, e := range candidates {
-		if e.Namespace != "" && !slices.Contains(namespaces, e.Namespace) {
-			namespaces = append(namespaces, e.Namespace)
+func (f candidateFinder) listLabelled(ctx context.Context, candidates []*candidate) (labelled []unstructured.Unstructured, _ error) {
+	namespaces := []string{f.spec.Namespace}
+	for _, c := range candidates {
+		if c.Namespace != "" && !slices.Contains(namespaces, c.Namespace) {
+			namespaces = append(namespaces, c.Namespace)
 		}
 	}
 	for _, namespace := range namespaces {
 		for _, kind := range []string{"ConfigMap", "Secret"} {
-			found, err := c.cluster.ListReadable(ctx, manifest.ID{APIVersion: "v1", Kind: kind, Namespace: namespace}, deferredLabel)
+			found, err := f.cluster.ListReadable(ctx, manifest.ID{APIVersion: "v1", Kind: kind, Namespace: namespace}, deferredLabel)
 			if err != nil {
 				return nil, err
 			}
@@ -64,13 +64,13 @@ func (c *comparer) listLabelled(ctx context.Context, candidates []*effect) (labe
 	return labelled, nil
 }
 
-// neededByJobs returns the Jobs that need objects which the step deletes. An uninstallation cannot leave a deletion to a later step.
-func (in *intent) neededByJobs(ctx context.Context, c *cluster.Cluster) (map[manifest.Key]inuse.Job, error) {
-	if c == nil || in.step == uninstall {
+// neededByJobs returns the Jobs that need objects which a step deletes. An uninstallation cannot leave a deletion to a later step.
+func neededByJobs(ctx context.Context, c *cluster.Cluster, s step, effects []effect) (map[manifest.Key]inuse.Job, error) {
+	if c == nil || s == uninstall {
 		return nil, nil
 	}
 	var obsolete []manifest.ID
-	for _, e := range in.effects {
+	for _, e := range effects {
 		if e.Action == diff.Destroy && !e.indirect {
 			obsolete = append(obsolete, e.ID)
 		}
@@ -78,26 +78,37 @@ func (in *intent) neededByJobs(ctx context.Context, c *cluster.Cluster) (map[man
 	return inuse.ByJobs(ctx, c, obsolete)
 }
 
-// noteJobs notes the deletions that the step would defer at present.
-func (c *comparer) noteJobs(ctx context.Context) {
-	needed, _ := c.intent.neededByJobs(ctx, c.cluster) // deferDeletions reports the error if it persists
-	for i := range c.intent.effects {
-		e := &c.intent.effects[i]
+// withJobNotes returns the effects with a note on each deletion that the step would defer at present.
+func withJobNotes(effects []effect, needed map[manifest.Key]inuse.Job) []effect {
+	noted := slices.Clone(effects)
+	for i, e := range effects {
 		if job, found := needed[e.Key()]; found {
-			e.Notes = append(e.Notes, job.Note())
+			noted[i].Change = withNote(e.Change, job.Note())
 		}
 	}
+	return noted
 }
 
-// deferDeletions labels the obsolete objects that Jobs need, changes their effects so that they stay, and returns them.
+// withDeferrals returns the effects as a step has carried them out. The objects whose deletion it has deferred stay.
+func withDeferrals(effects []effect, deferred map[manifest.Key]inuse.Job) []effect {
+	done := slices.Clone(effects)
+	for i, e := range effects {
+		if job, found := deferred[e.Key()]; found && e.Action == diff.Destroy {
+			done[i].Action = diff.Forget
+			done[i].Notes = []string{"it stays, since " + job.Reason()}
+		}
+	}
+	return done
+}
+
+// deferDeletions labels the obsolete objects that Jobs need, records them and returns them.
 func (d *deployer) deferDeletions(ctx context.Context) (map[manifest.Key]inuse.Job, error) {
 	const addLabel = `{"metadata": {"labels": {"` + deferredLabel + `": "true"}}}`
-	needed, err := d.intent.neededByJobs(ctx, d.cluster)
+	needed, err := neededByJobs(ctx, d.cluster, d.preview.step, d.preview.effects)
 	if err != nil {
 		return nil, err
 	}
-	for i := range d.intent.effects {
-		e := &d.intent.effects[i]
+	for _, e := range d.preview.effects {
 		job, found := needed[e.Key()]
 		if !found || e.Action != diff.Destroy {
 			continue
@@ -105,8 +116,7 @@ func (d *deployer) deferDeletions(ctx context.Context) (map[manifest.Key]inuse.J
 		if err := d.cluster.Patch(ctx, e.ID, []byte(addLabel)); err != nil && !apierrors.IsNotFound(err) {
 			return nil, cluster.Error("label "+e.String(), err)
 		}
-		e.Action = diff.Forget
-		e.Notes = []string{"it stays, since " + job.Reason()}
+		d.deferred[e.Key()] = job
 		d.out.Warn("%s is no longer declared but stays in the cluster, since %s", e, job.Reason())
 	}
 	return needed, nil

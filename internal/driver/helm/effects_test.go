@@ -57,10 +57,9 @@ func TestEffectsBetweenManifests(t *testing.T) {
 			t.Parallel()
 			o := offline(unitOf(t, c.next, ""), revisionOf(3, status.StatusFailed, c.failed), revisionOf(2, status.StatusDeployed, c.deployed),
 				revisionOf(1, status.StatusFailed, c.earlier))
-			in, err := o.decide(t.Context())
+			in, err := o.preview(t)
 			must(t, err)
-			must(t, o.preview(t.Context(), in))
-			changes := in.changes(o.liveRelease, o.secrets)
+			changes := in.changes()
 			if difference := cmp.Diff(append([]string{"update Release shop/web (helm.sh)"}, c.want...), actionsOf(changes)); difference != "" {
 				t.Errorf("(-want +got):\n%s", difference)
 			}
@@ -83,8 +82,7 @@ func TestResourcePolicyIsReadAsHelmReadsIt(t *testing.T) {
 		{"helm.sh/resource-policy: delete", diff.Destroy, diff.Forget, false},
 	} {
 		for s, want := range map[step]diff.Action{upgrade: c.upgrade, rollback: c.upgrade, uninstall: c.uninstall} {
-			var e effect
-			e.remove(parseObject(t, annotated(claimKind, "data", c.annotations)), s)
+			e := removal(diff.Change{}, parseObject(t, annotated(claimKind, "data", c.annotations)), s)
 			advises := strings.Contains(strings.Join(e.Notes, ""), "the exact value keep")
 			if e.Action != want || advises != (c.advises && s != uninstall) {
 				t.Errorf("%s of {%s}: want %s, got %s %q", s, c.annotations, want, e.Action, e.Notes)
@@ -115,12 +113,12 @@ func TestUninstallationHoldsTheDataOfItsObjects(t *testing.T) {
 		"a claim that a hook deletes":           {byHook, []string{"PersistentVolumeClaim data"}},
 		"a Namespace":                           {of(diff.Destroy, manifestOf("Namespace", "name: team", ""), "a claim"), []string{"Namespace team", "a claim"}},
 	} {
-		got := (&intent{rendering: &rendering{}, effects: []effect{c.effect}}).asUninstallation(changeset.Resource{Type: "Release", HoldsData: true})
+		got := (&preview{rendering: &rendering{}, comparison: comparison{effects: []effect{c.effect}}}).asUninstallation(changeset.Resource{Type: "Release", HoldsData: true})
 		if !slices.Equal(c.want, got.Contents) || got.HoldsData != (c.want != nil) || got.Type != "" {
 			t.Errorf("%s: want the contents %q, got %+v", name, c.want, got)
 		}
 	}
-	if !(&intent{}).asUninstallation(changeset.Resource{}).HoldsData {
+	if !(&preview{}).asUninstallation(changeset.Resource{}).HoldsData {
 		t.Error("want data in a release whose objects are not listed")
 	}
 }

@@ -115,11 +115,23 @@ func specOf(t *testing.T, fields string) *document.Node {
 	return n
 }
 
-// offline returns an operation that has a history and no cluster.
-func offline(u driver.Unit, revisions ...*release.Release) *operation {
-	o := newOperation(New(Options{Mask: driver.NewMasker()}), u)
-	o.history = revisions
-	return o
+// An offlineRelease has a history and no cluster.
+type offlineRelease struct {
+	chooser
+	out output
+}
+
+func offline(u driver.Unit, revisions ...*release.Release) offlineRelease {
+	out := newOutput(u.Log)
+	return offlineRelease{New(Options{Mask: driver.NewMasker()}).newChooser(newRelease(u, out.secrets).withHistory(revisions), u), out}
+}
+
+// preview chooses the step, which must succeed, and previews it.
+func (o offlineRelease) preview(t *testing.T) (*preview, error) {
+	t.Helper()
+	in, err := o.choose(t.Context())
+	must(t, err)
+	return newPreviewer(newRenderer(o.liveRelease, o.unit, o.out.Transcript, false), o.loader, o.unit, false).preview(t.Context(), in)
 }
 
 // actionsOf returns one line for each change, such as "create ConfigMap shop/a".

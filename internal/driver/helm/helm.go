@@ -3,11 +3,21 @@
 //
 // The state is Helm's release history in the cluster. A revision's description names the chart that it deployed, and its labels
 // name the Unit. Nothing rendered reaches Git.
+//
+// Each call of the driver has its own file: reconcile.go, plan.go, verify.go and teardown.go. A reconcile passes values through these
+// stages, and a plan or a drift check stops before the last:
+//
+//   - connect returns the liveRelease, which has the history.
+//   - A chooser returns the intent: the step, which is the Helm action that the Unit needs, with its chart and values.
+//   - A previewer returns the preview: the intent with its objects and its effects, which are the step's change to each object.
+//   - A validator asks whether the server accepts those changes, an advisor returns the warnings, and a reviewer has them approved.
+//   - A deployer runs the step.
 package helm
 
 import (
 	"context"
 	"errors"
+	"io"
 	"log/slog"
 	"strings"
 	"sync"
@@ -22,6 +32,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
@@ -92,31 +103,34 @@ func (*Driver) SecretNeed(op driver.Operation, u driver.Unit, pointer string) dr
 
 // Plan previews Reconcile.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	return run(ctx, d, u, (*operation).plan)
+	return run(ctx, d, u, planRelease)
 }
 
 // Reconcile installs, upgrades or rolls back the release.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	return run(ctx, d, u, (*operation).reconcile)
+	return run(ctx, d, u, reconcileRelease)
 }
 
 // Verify compares the release with the Unit, and the live objects with the release.
 func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error) {
-	return run(ctx, d, u, (*operation).verify)
+	return run(ctx, d, u, verifyRelease)
 }
 
 // Destroy uninstalls the release or leaves it installed, as the Unit's deletion policy says.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
-	return run(ctx, d, u, (*operation).teardown)
+	return run(ctx, d, u, destroyRelease)
 }
 
 // PlanTeardown previews Destroy.
 func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	return run(ctx, d, u, (*operation).planTeardown)
+	return run(ctx, d, u, planDestruction)
 }
 
-// run checks the Unit's spec, calls do with a new operation, and redacts the error.
-func run[T any](ctx context.Context, d *Driver, u driver.Unit, do func(*operation, context.Context) (T, error)) (none T, _ error) {
+// A method is the implementation of one of the driver's methods.
+type method[T any] func(ctx context.Context, d *Driver, u driver.Unit, out output) (T, error)
+
+// run checks the Unit's spec, calls a method with a new output, and redacts its error.
+func run[T any](ctx context.Context, d *Driver, u driver.Unit, do method[T]) (none T, _ error) {
 	if len(u.Env) > 0 { // such a Unit shares no cached credentials with others
 		options := d.options
 		options.Env = u.Env.Apply(options.Env)
@@ -124,13 +138,39 @@ func run[T any](ctx context.Context, d *Driver, u driver.Unit, do func(*operatio
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	o := newOperation(d, u)
-	if err := o.spec.check(u.Spec); err != nil {
+	if err := decodeSpec(u.Spec).check(u.Spec); err != nil {
 		return none, err
 	}
-	result, err := do(o, ctx)
+	out := newOutput(u.Log)
+	result, err := do(ctx, d, u, out)
 	if failure, ok := errors.AsType[*driver.Error](err); ok {
-		failure.Detail = o.secrets.redactError(failure.Detail)
+		failure.Detail = out.secrets.redactError(failure.Detail)
 	}
 	return result, err
+}
+
+// connect returns the release of a Unit in its cluster.
+func (d *Driver) connect(ctx context.Context, u driver.Unit, secrets *redactor) (*liveRelease, error) {
+	return newRelease(u, secrets).connect(ctx, d.clusters, u)
+}
+
+// An output is the transcript of one call, with the secrets that it must not show.
+type output struct {
+	*transcript.Transcript
+	secrets *redactor
+}
+
+func newOutput(log io.Writer) output {
+	secrets := &redactor{}
+	return output{&transcript.Transcript{Output: log, RedactError: secrets.redactError}, secrets}
+}
+
+// passOnWarnings adds the server's new warnings to the transcript. c may be nil.
+func (out output) passOnWarnings(c *cluster.Cluster) {
+	if c == nil {
+		return
+	}
+	for _, warning := range c.NewWarnings() {
+		out.WarnAll(out.secrets.redactError(warning))
+	}
 }

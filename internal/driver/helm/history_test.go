@@ -104,7 +104,7 @@ func TestChooseStep(t *testing.T) {
 		if c.deployed != "" {
 			o.history[len(o.history)-1].Info.Description = describedAs + c.deployed
 		}
-		in := &intent{values: c.values}
+		in := inputs{values: c.values}
 		if c.fields == "" {
 			in.chart = &loadedChart{id: "source@one"}
 		}

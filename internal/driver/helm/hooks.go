@@ -13,23 +13,24 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/loss"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
 // needsLiveState reports whether the comparison needs the live object. Hooks are normally deleted and created again, so their live
 // state does not matter. The exceptions are volumes and Namespaces, whose deletion loses data, and Secrets that something else has
 // created: a chart may generate an encryption key once, in an install hook.
-func (c *comparer) needsLiveState(e *effect) bool {
+func (c *objectComparer) needsLiveState(e effect) bool {
 	switch {
-	case e.next == nil || e.next.hook == "":
+	case !e.isHook():
 		return true
 	case e.IsSecret():
-		return (c.intent.step == install || c.existing) && !c.hasRunHook(e.ID)
+		return (c.step == install || c.existing) && !c.hasRunHook(e.ID)
 	}
 	return e.IsVolume() || e.IsNamespace()
 }
 
 // hasRunHook reports whether an unfinished or failed attempt of this Unit has run a hook.
-func (c *comparer) hasRunHook(id manifest.ID) bool {
+func (c *objectComparer) hasRunHook(id manifest.ID) bool {
 	for _, revision := range c.history.live() {
 		for _, hook := range revision.Hooks {
 			ran := hook.Kind == id.Kind && hook.Name == id.Name && !hook.LastRun.StartedAt.IsZero()
@@ -41,46 +42,14 @@ func (c *comparer) hasRunHook(id manifest.ID) bool {
 	return false
 }
 
-// compareHook sets the change of a hook. It is a replacement if the data of a live object is lost. A Secret that Helm does not delete
+// hookChange returns the change of a hook. It is a replacement if the data of a live object is lost. A Secret that Helm does not delete
 // first is overwritten.
-func (e *effect) compareHook() {
-	e.compareManifests()
+func (e effect) hookChange() diff.Change {
+	change := e.manifestChange()
 	if e.live != nil && (e.IsSecret() || e.next.HasPolicy(manifest.BeforeCreation)) {
-		e.Action = diff.Replace
+		change.Action = diff.Replace
 	}
-}
-
-// pairHooks sets storedHook in the effects of hooks.
-func pairHooks(all []*effect, stored []object) {
-	var effects []*effect
-	var hooks []object
-	for _, e := range all {
-		if e.next != nil && e.next.hook != "" {
-			effects = append(effects, e)
-			hooks = append(hooks, *e.next)
-		}
-	}
-	for i, counterpart := range counterparts(hooks, stored) {
-		effects[i].storedHook = counterpart
-	}
-}
-
-// pairOverwrittenSettings corrects storedHook for the settings that a failed revision has written. The deployed revision is often the
-// target of the rollback, so a comparison with that would call them unchanged.
-func pairOverwrittenSettings(all []*effect, failed *rendering) {
-	for _, written := range failed.hooks {
-		ran := func(hook *release.Hook) bool {
-			return written.isRecordedAs(hook) && !hook.LastRun.StartedAt.Before(beginningOf(failed.revision))
-		}
-		if !written.IsSettings() || !slices.ContainsFunc(failed.revision.Hooks, ran) {
-			continue
-		}
-		for _, e := range all {
-			if e.next != nil && e.next.hook != "" && e.Key() == written.Key() {
-				e.storedHook = &written
-			}
-		}
-	}
+	return change
 }
 
 // isRecordedAs reports whether a hook of a stored revision is the object.
@@ -88,42 +57,41 @@ func (obj *object) isRecordedAs(hook *release.Hook) bool {
 	return hook.Kind == obj.Kind && hook.Name == obj.Name
 }
 
-// deletionsByHook checks whether the delete policy of a hook removes a live object that holds data. If it does so before the hook
-// runs, the effect becomes a replacement. If it does so afterwards, that deletion is returned.
-func (c *comparer) deletionsByHook(ctx context.Context, e *effect) ([]diff.Change, error) {
-	isCreatedHook := e.next != nil && e.next.hook != "" && e.Action == diff.Create
-	if !isCreatedHook || c.cluster == nil || !loss.HookMayHoldData(e.ID) {
-		return nil, nil
+// lossByHook checks whether the delete policy of a hook removes a live object that holds data. If it does so before the hook runs, the
+// returned effect is a replacement. If it does so afterwards, that deletion is returned.
+func (l lossFinder) lossByHook(ctx context.Context, e effect) (_ finding, deletions []diff.Change, _ error) {
+	isCreatedHook := e.isHook() && e.Action == diff.Create
+	if !isCreatedHook || l.cluster == nil || !loss.HookMayHoldData(e.ID) {
+		return finding{effect: e}, nil, nil
 	}
-	if repeats, err := c.repeatsDeployedHook(e.next.Object); err != nil || repeats {
-		return nil, err
+	if repeats, err := l.repeatsDeployedHook(e.next.Object); err != nil || repeats {
+		return finding{effect: e}, nil, err
 	}
-	live, err := c.cluster.Get(ctx, e.ID)
+	live, err := l.cluster.Get(ctx, e.ID)
 	if cluster.IsDenied(err) {
-		c.out.Warn("could not check whether the hook %s deletes a live object: %v", e, err)
-		return nil, nil
+		warning := transcript.Warningf("could not check whether the hook %s deletes a live object: %v", e.ID, err)
+		return finding{effect: e, warnings: []transcript.Warning{warning}}, nil, nil
 	}
 	if err != nil {
-		return nil, err
+		return finding{effect: e}, nil, err
 	}
-	change := loss.ByHook(e.next.Object, live)
-	if change.Action == diff.None || c.history.failedAttemptCreated(live, c.self) {
-		return nil, nil
+	switch change := loss.ByHook(e.next.Object, live); {
+	case change.Action == diff.None || l.history.failedAttemptCreated(live, l.self):
+	case change.Action == diff.Destroy:
+		deletions = append(deletions, change)
+	default:
+		e.live, e.Action = live, diff.Replace
 	}
-	if change.Action == diff.Destroy {
-		return []diff.Change{change}, nil
-	}
-	e.live, e.Action = live, diff.Replace
-	return nil, nil
+	return finding{effect: e}, deletions, nil
 }
 
 // repeatsDeployedHook reports whether the deployed revision has a hook as an upgrade or rollback hook with the same delete policy.
-func (c *comparer) repeatsDeployedHook(hook manifest.Object) (bool, error) {
-	current := c.history.current()
+func (l lossFinder) repeatsDeployedHook(hook manifest.Object) (bool, error) {
+	current := l.history.current()
 	if current == nil {
 		return false, nil
 	}
-	deployed, err := c.parser.read(current)
+	deployed, err := l.parser.read(current)
 	if err != nil {
 		return false, err
 	}

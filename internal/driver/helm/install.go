@@ -15,7 +15,7 @@ import (
 func (d *deployer) install(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newInstall(d.helm.config, d.spec, d.self)
 	a.Description = d.description()
-	a.PostRenderer = (&patcher{patches: d.intent.patches.tree, namespace: d.spec.Namespace, chart: c}).orNil()
+	a.PostRenderer = (&patcher{patches: d.preview.patches.tree, namespace: d.spec.Namespace, chart: c}).orNil()
 	a.ForceConflicts = d.forcesConflicts()
 	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	a.TakeOwnership = a.TakeOwnership || d.adopts()
@@ -26,7 +26,7 @@ func (d *deployer) install(ctx context.Context, c *helmchart.Chart) (releaser.Re
 		}
 		a.CreateNamespace = namespace == nil
 	}
-	return a.Run(c, d.intent.values.copy())
+	return a.Run(c, d.preview.values.copy())
 }
 
 // newInstall returns Helm's install action with the settings that the deployment and its dry run have in common.

@@ -2,11 +2,8 @@ package helm
 
 import (
 	release "helm.sh/helm/v4/pkg/release/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
 )
 
 // A step is the Helm action that a Unit needs. Its value is the suffix of the action's hook phases, as in "pre-delete".
@@ -29,58 +26,37 @@ func (s step) command() string {
 	return "helm " + string(s)
 }
 
-// An intent is the work that an operation has decided on: a step with its chart and values, and the effects that its preview has
-// found.
-type intent struct {
-	step   step
+// inputs are the chart and the settings of a Unit.
+type inputs struct {
 	values values
 	// patches are those of the Unit. See patchesOf.
 	patches values
-	// chartID names the chart to deploy. Exactly one of chart and target is set with it: chart for an installation or upgrade, and
-	// target, a stored revision, for a rollback or restore.
+	// chart is nil for a published chart that has not been downloaded.
+	chart *loadedChart
+}
+
+// An intent is a step with the inputs that it deploys.
+type intent struct {
+	step step
+	inputs
+	// chartID names the chart to deploy. An installation or upgrade has that chart.
 	chartID chartID
-	chart   *loadedChart
-	target  *release.Release
-	// undoes is the failed upgrade that a rollback follows because of rollbackOnFailure, or nil.
-	undoes *intent
-
-	// The remaining fields are set by the preview.
-	rendering *rendering
-	writer    *writer
-	effects   []effect
-	// running are the live objects that the step's manifests describe, without hooks.
-	running []*unstructured.Unstructured
-	// leftovers are the live Jobs and Pods that keep hooks of the step from running.
-	leftovers []*unstructured.Unstructured
-	// unready are the custom resources that the step does not wait for. See effect.staysUnready.
-	unready []manifest.ID
-	// conflicts are the field manager conflicts that would fail the step midway, including those of objects that it does not
-	// change.
-	conflicts error
-	// awaitingHooks are the writes that the server refuses now, and may accept once the pre hooks have run.
-	awaitingHooks []effect
-	// unadopted are the objects that Argo CD or Flux will still have fields of after the step.
-	unadopted managed.Unadopted
+	// target is the stored revision that a rollback or restore deploys again, and otherwise nil.
+	target *release.Release
+	// isUndo is set for the rollback that follows a failed upgrade because of rollbackOnFailure.
+	isUndo bool
 }
 
-// declared returns the objects that the release has after the step, without hooks. They are unknown if the chart was not rendered.
-func (in *intent) declared() (keys []manifest.Key) {
-	if in.rendering == nil {
-		return nil
-	}
-	for _, obj := range in.rendering.objects {
-		keys = append(keys, obj.Key())
-	}
-	return keys
+// hasUnknown reports whether one of the values or a part of the patches is known only after another Unit's apply.
+func (in inputs) hasUnknown() bool { return len(in.values.unknown)+len(in.patches.unknown) > 0 }
+
+// hasSettings reports whether the inputs are known to have the given values and patches.
+func (in inputs) hasSettings(chartValues, patches tree) bool {
+	return !in.hasUnknown() && in.values.equal(chartValues) && in.patches.equal(patches)
 }
 
-// rawChanges returns the change of each effect, with its secrets.
-func (in *intent) rawChanges() (changes []diff.Change) {
-	for _, e := range in.effects {
-		changes = append(changes, e.Change)
-	}
-	return changes
+// readsCluster reports whether the output of the loaded chart may depend on the cluster.
+func (in inputs) readsCluster() bool {
+	loaded, err := in.chart.load()
+	return err == nil && chart.ReadsCluster(loaded, in.values.tree)
 }
-
-// idle reports whether there is nothing for Helm to do.
-func (in *intent) idle() bool { return in.step == restore && len(in.effects) == 0 }

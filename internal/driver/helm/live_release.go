@@ -1,7 +1,6 @@
 package helm
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,21 +9,24 @@ import (
 	status "helm.sh/helm/v4/pkg/release/common"
 	"k8s.io/apimachinery/pkg/api/meta"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
-// A liveRelease is the Unit's Helm release in its cluster: the Unit's spec, the connection and the stored revisions. The parts of
-// an operation, such as the renderer and the deployer, share one.
+// A liveRelease is the Unit's Helm release in its cluster: the Unit's spec, the connection and the stored revisions, as they were when the
+// driver connected. The parts of one call, such as the renderer and the deployer, share one.
 type liveRelease struct {
 	spec spec
 	// self is the Unit that works on the release.
-	self owner
+	self   owner
+	parser *parser
 
-	// These are set by connect. cluster is nil in a plan without access to it.
+	// cluster is nil in a plan without access to it, and so are identity, helm and deployers.
 	cluster   *cluster.Cluster
 	identity  cluster.Identity
 	helm      *client
@@ -32,29 +34,44 @@ type liveRelease struct {
 	history   history
 }
 
-// connect identifies the cluster and reads the release's history.
-func (s *liveRelease) connect(ctx context.Context, clusters *cluster.Connector, u driver.Unit) error {
+// newRelease returns the release of a Unit without a cluster. secrets gets the secrets of the manifests that it parses.
+func newRelease(u driver.Unit, secrets *redactor) *liveRelease {
+	s := decodeSpec(u.Spec)
+	return &liveRelease{spec: s, self: ownerOf(u.Environment, u.QualifiedName), parser: &parser{namespace: s.Namespace, secrets: secrets}}
+}
+
+// withHistory returns a copy of the release that has other revisions.
+func (s *liveRelease) withHistory(h history) *liveRelease {
+	other := *s
+	other.history = h
+	return &other
+}
+
+// connect returns the release with its cluster and its history. It uses the credentials of u.
+func (s *liveRelease) connect(ctx context.Context, clusters *cluster.Connector, u driver.Unit) (*liveRelease, error) {
 	c, err := clusters.Open(u, clusterPointer)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	op := "connect to the cluster " + s.spec.Cluster.Name()
-	if s.identity, err = c.Identify(ctx); err != nil {
-		return cluster.Error(op, err)
+	identity, err := c.Identify(ctx)
+	if err != nil {
+		return nil, cluster.Error(op, err)
 	}
-	if s.helm, err = newClient(ctx, c, s.spec.Namespace, u.Log); err != nil {
-		return cluster.Error(op, err)
+	helm, err := newClient(ctx, c, s.spec.Namespace, u.Log)
+	if err != nil {
+		return nil, cluster.Error(op, err)
 	}
-	if s.history, err = s.helm.history(s.spec.ReleaseName); err != nil {
+	revisions, err := helm.history(s.spec.ReleaseName)
+	if err != nil {
 		failure := cluster.Error("read the history of "+s.spec.String(), err)
 		if cluster.IsDenied(err) {
 			failure.Fix = "allow these credentials to list Secrets in " + s.spec.Namespace + ", where Helm stores its releases"
 		}
-		return failure
+		return nil, failure
 	}
-	s.cluster = c
-	s.deployers = deployers.New(u, c, s.identity)
-	return nil
+	return &liveRelease{spec: s.spec, self: s.self, parser: &parser{namespace: s.spec.Namespace, cluster: c, secrets: s.parser.secrets},
+		cluster: c, identity: identity, helm: helm, deployers: deployers.New(u, c, identity), history: revisions}, nil
 }
 
 // inOtherCluster reports whether the Unit was last deployed to another cluster.
@@ -69,25 +86,6 @@ func (s *liveRelease) lacksType(id manifest.ID) bool {
 	}
 	_, err := s.cluster.Resource(id)
 	return meta.IsNoMatchError(err)
-}
-
-// clusterScoped are the built-in kinds without a namespace that charts commonly have. A plan without a cluster uses this list,
-// because it cannot ask the server.
-var clusterScoped = []string{"APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition", "IngressClass",
-	"MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PriorityClass", "RuntimeClass", "StorageClass",
-	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration"}
-
-// place returns id with the namespace that the object has in the cluster. The default is the release's namespace, and a
-// cluster-scoped object has none.
-func (s *liveRelease) place(id manifest.ID) manifest.ID {
-	if s.cluster != nil {
-		return s.cluster.WithNamespace(id, s.spec.Namespace)
-	}
-	id.Namespace = cmp.Or(id.Namespace, s.spec.Namespace)
-	if slices.Contains(clusterScoped, id.Kind) {
-		id.Namespace = ""
-	}
-	return id
 }
 
 // attemptEntry returns the journal entry that records the start of work on a revision. checkUnfinished looks for it after an
@@ -128,4 +126,44 @@ func (s *liveRelease) failUnfinished(out *transcript.Transcript) error {
 	out.Warn("revision %d was left %s by an interrupted run, and is now recorded as failed", last.Version, last.Info.Status)
 	last.SetStatus(status.StatusFailed, interruptedAs+last.Info.Status.String())
 	return s.helm.config.Releases.Update(last)
+}
+
+// versionsOf implements managed.History with the release's stored revisions.
+func (s *liveRelease) versionsOf(_ context.Context, key manifest.Key) (versions []managed.Version) {
+	h := s.history
+	current := h.current()
+	for _, revision := range h {
+		attempted := slices.Contains(h.live(), revision) && (current == nil || revision.Version > current.Version)
+		objects, _ := s.parser.objectsOf(revision.Manifest) // a damaged revision has none
+		for _, obj := range objects {
+			if obj.Key() == key {
+				versions = append(versions, managed.Version{Body: obj.Body(), Deployed: revision == current, Attempted: attempted})
+			}
+		}
+	}
+	return versions
+}
+
+// takesRelease reports whether a Unit deploys its release for the first time. Under the policy "adoption: review", a Unit with a Receipt
+// does so if that names another release or cluster, or if the release has been installed anew by another tool.
+func (s *liveRelease) takesRelease(u driver.Unit) bool {
+	if u.Previous.Result == nil {
+		return true
+	}
+	if u.Existing == nil {
+		return false
+	}
+	last := document.As[result](u.Previous.Result).Release
+	renamed := last.Name != s.spec.ReleaseName || last.Namespace != s.spec.Namespace
+	reinstalled := s.history.isForeign() && s.history.owner() != s.self
+	return renamed || reinstalled || s.inOtherCluster(u)
+}
+
+// expectsApplication reports whether the deployment adopts an application, whichever objects it finds: the Unit is marked as existing,
+// or takes a release that another tool has installed.
+func (s *liveRelease) expectsApplication(u driver.Unit) bool {
+	if u.Existing.IsMarked() {
+		return true
+	}
+	return u.Existing != nil && s.history.isForeign() && s.takesRelease(u)
 }

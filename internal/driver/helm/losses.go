@@ -10,86 +10,100 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/loss"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
-// withLosses completes the compared effects of a step with the data that it deletes indirectly.
-func (c *comparer) withLosses(ctx context.Context, all []*effect) ([]*effect, error) {
-	var indirect []*effect
-	for _, e := range all {
-		deletions, err := c.deletionsByHook(ctx, e)
+// A lossFinder finds the data that a step deletes indirectly: through a hook, a StatefulSet, a Namespace or a CRD.
+type lossFinder struct{ dryRunner }
+
+// withLosses returns the compared effects of a step with the data that each deletes, followed by the indirect deletions.
+func (l lossFinder) withLosses(ctx context.Context, effects []effect) (all []effect, warnings []transcript.Warning, _ error) {
+	var indirect []effect
+	for _, e := range effects {
+		f, deletions, err := l.lossByHook(ctx, e)
 		if err != nil {
-			return nil, err
+			return nil, warnings, err
 		}
-		for _, deletion := range append(deletions, c.deletionsByScaling(ctx, e)...) {
-			isListed := func(other *effect) bool { return other.Key() == deletion.Key() && other.Action == diff.Destroy }
-			if !slices.ContainsFunc(all, isListed) {
-				indirect = append(indirect, &effect{Change: deletion, indirect: true})
+		all = append(all, f.effect)
+		warnings = append(warnings, f.warnings...)
+		for _, deletion := range append(deletions, l.deletionsByScaling(ctx, f.effect)...) {
+			isListed := func(other effect) bool { return other.Key() == deletion.Key() && other.Action == diff.Destroy }
+			if !slices.ContainsFunc(effects, isListed) {
+				indirect = append(indirect, effect{Change: deletion, indirect: true})
 			}
 		}
 	}
 	all = append(all, indirect...)
-	for _, e := range all {
-		e.absorb(all)
-		e.Change = loss.WithClaims(ctx, c.cluster, e.Change)
+	for i := range all {
+		var lost []effect
+		for j, inside := range all {
+			if all[i].takesAlong(inside) {
+				lost = append(lost, inside)
+				all[j].Action = diff.None
+			}
+		}
+		all[i].Change = loss.WithClaims(ctx, l.cluster, withContents(all[i].Change, lost))
 	}
-	return all, nil
+	return all, warnings, nil
 }
 
 // deletionsByScaling returns the claims that the update or creation of a StatefulSet deletes.
-func (c *comparer) deletionsByScaling(ctx context.Context, e *effect) []diff.Change {
+func (l lossFinder) deletionsByScaling(ctx context.Context, e effect) []diff.Change {
 	mayDelete := loss.DeletesWhenScaled(e.live) || loss.DeletesWhenScaled(e.After)
 	writes := e.Action == diff.Update || e.Action == diff.Create
 	if !writes || !mayDelete {
 		return nil
 	}
 	if e.live == nil {
-		return loss.ByScaling(ctx, c.cluster, e.Change)
+		return loss.ByScaling(ctx, l.cluster, e.Change)
 	}
 	// The change may be that between two manifests, which lack the replicas that an autoscaler or an operator has set.
-	return loss.ByScaling(ctx, c.cluster, c.liveChange(ctx, e, c.prepare(ctx, e, e.next)))
+	return loss.ByScaling(ctx, l.cluster, l.liveChange(ctx, e, l.prepare(ctx, e, e.next)))
 }
 
-// absorb handles the deletion of a Namespace or CRD that contains objects which Helm itself would leave. They are deleted with it, so
-// they become part of its change instead of being reported as staying.
-func (e *effect) absorb(all []*effect) {
+// takesAlong reports whether the effect deletes a Namespace or CRD that contains another object, which Helm itself would leave. That
+// object becomes part of its change instead of being reported as staying.
+func (e effect) takesAlong(inside effect) bool {
 	container := cmp.Or(e.live, e.Before)
 	if !e.Action.Destructive() || container == nil {
-		return
+		return false
 	}
-	var lost []string
-	for _, inside := range all {
-		stays := inside.Action == diff.Forget || inside.Action == diff.Move
-		if !stays || !manifest.Contains(container, inside.Key()) {
-			continue
-		}
-		inside.Action = diff.None
-		lost = append(lost, inside.String())
+	stays := inside.Action == diff.Forget || inside.Action == diff.Move
+	return stays && manifest.Contains(container, inside.Key())
+}
+
+// withContents returns the deletion of a Namespace or CRD with the objects that it takes along.
+func withContents(deletion diff.Change, lost []effect) diff.Change {
+	if len(lost) == 0 {
+		return deletion
+	}
+	var names []string
+	for _, inside := range lost {
+		names = append(names, inside.String())
 		if manifest.HoldsData(cmp.Or(inside.live, inside.Before)) {
-			e.Contents = append(e.Contents, inside.String())
+			deletion.Contents = append(slices.Clip(deletion.Contents), inside.String())
 		}
 	}
-	if len(lost) > 0 {
-		e.Notes = append(e.Notes, "even "+wording.All(lost)+", which Helm would leave")
-	}
+	return withNote(deletion, "even "+wording.All(names)+", which Helm would leave")
 }
 
 // asUninstallation completes the review entry of a release that is uninstalled, which stands for all its objects. The release holds
 // data if one of them does, or if they are not known.
-func (in *intent) asUninstallation(release changeset.Resource) changeset.Resource {
+func (p *preview) asUninstallation(release changeset.Resource) changeset.Resource {
 	var contents []string
-	for _, e := range in.effects {
+	for _, e := range p.effects {
 		if e.losesData() {
 			contents = slices.Concat(contents, []string{e.String()}, e.Contents)
 		}
 	}
 	release.Type = ""
 	release.Contents = slices.Compact(slices.Sorted(slices.Values(contents)))
-	release.HoldsData = len(contents) > 0 || in.rendering == nil
+	release.HoldsData = len(contents) > 0 || p.rendering == nil
 	return release
 }
 
 // losesData reports whether the effect deletes a live object that holds data.
-func (e *effect) losesData() bool {
+func (e effect) losesData() bool {
 	if e.indirect {
 		return true
 	}

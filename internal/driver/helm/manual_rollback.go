@@ -19,8 +19,8 @@ import (
 
 // rollbackConflict returns an error if an upgrade would undo a helm rollback that an operator has run since the Unit's last deployment.
 // It overrides such a rollback whenever it overrides a conflict with another field manager.
-func (c *comparer) rollbackConflict() error {
-	if c.intent.step != upgrade || c.force || c.rolledBack {
+func (c *objectComparer) rollbackConflict(next *rendering) error {
+	if c.step != upgrade || c.force || c.rolledBack {
 		return nil
 	}
 	contentOfRevision := func(revision *release.Release) revisionContent {
@@ -33,7 +33,7 @@ func (c *comparer) rollbackConflict() error {
 		}
 		r := manualRollback{version: revision.Version, withdrawn: contentOfRevision(c.history[i+1]), restored: contentOfRevision(revision),
 			current: contentOfRevision(c.history.current())}
-		if returning := r.broughtBackBy(contentOf(c.intent.rendering.objects)); returning != "" {
+		if returning := r.broughtBackBy(contentOf(next.objects)); returning != "" {
 			return &driver.Error{Op: "upgrade " + c.spec.String(), Detail: returning + ", and this would bring it back",
 				Fix: "commit a fix or a revert; if this is the fix, reapply the Unit once it is merged", Remedies: c.judge.ConflictRemedies()}
 		}

@@ -16,19 +16,21 @@ import (
 // Helm skips an object that it fails to read. It finds obsolete objects by comparing with a single earlier revision, so it also misses
 // those that only a failed revision created, those whose stored manifest has an API version that the cluster no longer serves, and those
 // whose deletion an earlier step has deferred.
-func deleteMissed(ctx context.Context, s *liveRelease, in *intent) error {
-	for _, e := range in.effects {
-		if e.Action != diff.Destroy || e.indirect || in.writer.deleted[e.Key()] {
+func (d *deployer) deleteMissed(ctx context.Context) error {
+	for _, e := range d.preview.effects {
+		_, isDeferred := d.deferred[e.Key()]
+		isPlanned := e.Action == diff.Destroy && !e.indirect
+		if !isPlanned || isDeferred || d.deleted[e.Key()] {
 			continue
 		}
-		live, err := s.cluster.Get(ctx, e.ID)
+		live, err := d.cluster.Get(ctx, e.ID)
 		if err != nil {
 			return err
 		}
-		if !s.spec.isStillObsolete(e.live, live) {
+		if !d.spec.isStillObsolete(e.live, live) {
 			continue
 		}
-		if err := s.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); err != nil {
+		if err := d.cluster.Delete(ctx, live, metav1.DeletePropagationBackground); err != nil {
 			return err
 		}
 	}
@@ -58,6 +60,6 @@ func (c writingClient) recordDeleted(result *kube.Result) {
 		return
 	}
 	for _, info := range result.Deleted {
-		c.intent.writer.deleted[c.idOf(info).Key()] = true
+		c.deleted[c.idOf(info).Key()] = true
 	}
 }

@@ -52,7 +52,6 @@ func (s spec) newOwner(live *unstructured.Unstructured) string {
 // annotations name only the release that wrote it last. It is safe for concurrent use.
 type neighbors struct {
 	*liveRelease
-	parser *parser
 
 	mu      sync.Mutex
 	queries map[revisionQuery]history

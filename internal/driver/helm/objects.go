@@ -1,14 +1,14 @@
 package helm
 
 import (
-	"context"
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
 
 	release "helm.sh/helm/v4/pkg/release/v1"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -27,11 +27,13 @@ type object struct {
 	sensitive []string
 }
 
-// A parser parses the manifests of one operation. It caches each document, because most are the same in every rendering and
+// A parser parses the manifests of one release. It caches each document, because most are the same in every rendering and
 // revision.
 type parser struct {
-	liveRelease *liveRelease
-	secrets     *redactor
+	// namespace is that of the release. cluster is nil in a plan without access to it.
+	namespace string
+	cluster   *cluster.Cluster
+	secrets   *redactor
 
 	mu sync.Mutex
 	// known holds the function that reader has returned for each text.
@@ -85,13 +87,32 @@ func (p *parser) reader(text string) func() (manifest.Objects, error) {
 // objectsOf parses manifests, and registers the values of their Secrets.
 func (p *parser) objectsOf(text string) ([]object, error) {
 	parsed, err := p.parse(text)
-	p.secrets.addManifests(parsed, p.liveRelease.spec.Namespace)
+	p.secrets.addManifests(parsed, p.namespace)
 	var objects []object
 	for _, obj := range parsed {
-		obj.ID = p.liveRelease.place(obj.ID)
+		obj.ID = p.place(obj.ID)
 		objects = append(objects, object{Object: obj})
 	}
 	return objects, err
+}
+
+// clusterScoped are the built-in kinds without a namespace that charts commonly have. A plan without a cluster uses this list,
+// because it cannot ask the server.
+var clusterScoped = []string{"APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition", "IngressClass",
+	"MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PriorityClass", "RuntimeClass", "StorageClass",
+	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration"}
+
+// place returns id with the namespace that the object has in the cluster. The default is the release's namespace, and a
+// cluster-scoped object has none.
+func (p *parser) place(id manifest.ID) manifest.ID {
+	if p.cluster != nil {
+		return p.cluster.WithNamespace(id, p.namespace)
+	}
+	id.Namespace = cmp.Or(id.Namespace, p.namespace)
+	if slices.Contains(clusterScoped, id.Kind) {
+		id.Namespace = ""
+	}
+	return id
 }
 
 // A rendering holds the objects of a revision, which is stored or comes from a dry run.
@@ -143,20 +164,4 @@ func (r *rendering) hooksOf(s step) (hooks []object) {
 		}
 	}
 	return hooks
-}
-
-// versionsOf implements managed.History with the release's stored revisions.
-func (p *parser) versionsOf(_ context.Context, key manifest.Key) (versions []managed.Version) {
-	h := p.liveRelease.history
-	current := h.current()
-	for _, revision := range h {
-		attempted := slices.Contains(h.live(), revision) && (current == nil || revision.Version > current.Version)
-		objects, _ := p.objectsOf(revision.Manifest) // a damaged revision has none
-		for _, obj := range objects {
-			if obj.Key() == key {
-				versions = append(versions, managed.Version{Body: obj.Body(), Deployed: revision == current, Attempted: attempted})
-			}
-		}
-	}
-	return versions
 }

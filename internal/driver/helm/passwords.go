@@ -18,93 +18,93 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 )
 
-// This file keeps a rollback or a drift repair from restoring a revoked password. Many charts generate a password once, and then read
-// it from the live Secret with lookup. A stored revision has the password of its day, which may have been rotated since. Its
+// A passwordKeeper keeps a rollback or a drift repair from restoring a revoked password. Many charts generate a password once, and then
+// read it from the live Secret with lookup. A stored revision has the password of its day, which may have been rotated since. Its
 // copies in other objects, such as the CA bundle of a webhook, must get the same value as the Secret.
+type passwordKeeper struct {
+	*liveRelease
+	// render renders the chart of an intent's target again.
+	render func(context.Context, intent) (*rendering, error)
+}
 
-// keepPasswords replaces the target of a rollback or restore with a copy whose objects have the data that its chart looks up now. It
-// warns and leaves the target as it is if the chart cannot be rendered, because a rollback must work without the chart's repository.
-func (o *operation) keepPasswords(ctx context.Context, in *intent) error {
-	if in.target == nil || o.cluster == nil || !o.mayLookUp(in.target) {
-		return nil
+// readTarget returns the objects of a rollback or restore. Their revision is a copy of the target with the data that its chart looks up
+// now. If the chart cannot be rendered, it is the target itself and there is a warning, because a rollback must work without the chart's
+// repository. With an error, the objects are those that were read until then, or nil.
+func (k passwordKeeper) readTarget(ctx context.Context, in intent) (*rendering, []transcript.Warning, error) {
+	stored, err := k.parser.read(in.target)
+	if err != nil || k.cluster == nil || !k.mayLookUp(in.target) {
+		return stored, nil, err
 	}
-	secrets := o.secretsToWrite(ctx, in)
+	secrets := k.secretsToWrite(ctx, in.step, stored)
 	if len(secrets) == 0 {
-		return nil
+		return stored, nil, nil
 	}
-	now, err := o.renderTarget(ctx, in)
+	now, err := k.render(ctx, in)
 	if err != nil {
 		var names []string
 		for _, secret := range secrets {
 			names = append(names, secret.String())
 		}
-		o.out.Warn("%s gets the data of revision %d, because the chart cannot show what it looks up now; "+
+		warning := transcript.Warningf("%s gets the data of revision %d, because the chart cannot show what it looks up now; "+
 			"set a password again if it was rotated since: %v", wording.Some(names, 5), in.target.Version, err)
-		return ctx.Err()
+		return stored, []transcript.Warning{warning}, ctx.Err()
 	}
-	target, err := o.withLookups(ctx, in.rendering, now)
+	target, err := k.withLookups(ctx, stored, now)
 	if err != nil {
-		return err
+		return stored, nil, err
 	}
 	if err := now.annotate(target.Chart, in.values); err != nil {
-		return err
+		return stored, nil, err
 	}
-	in.target = target
-	return o.findObjects(ctx, in)
+	present, err := k.parser.read(target)
+	return present, nil, err
 }
 
 // mayLookUp reports whether the chart of a revision may use lookup. Helm does not store the dependencies of a chart.
-func (o *operation) mayLookUp(revision *release.Release) bool {
+func (k passwordKeeper) mayLookUp(revision *release.Release) bool {
 	if revision.Chart == nil || revision.Chart.Metadata == nil {
 		return false
 	}
-	hasSecretFields := len(secrecyOf(o.history.last()).Fields) > 0
+	hasSecretFields := len(secrecyOf(k.history.last()).Fields) > 0
 	return hasSecretFields || len(revision.Chart.Metadata.Dependencies) > 0 || chart.ReadsCluster(revision.Chart, revision.Config)
 }
 
-// secretsToWrite returns the Secrets of an intent's target that the step may change. For a restore these are the ones that have
+// secretsToWrite returns the Secrets of a target that the step may change. For a restore these are the ones that have
 // drifted, so that most drift checks render nothing.
-func (o *operation) secretsToWrite(ctx context.Context, in *intent) []object {
-	return slices.DeleteFunc(slices.Concat(in.rendering.objects, in.rendering.hooksOf(in.step)), func(obj object) bool {
-		if !obj.IsSecret() || in.step == rollback {
+func (k passwordKeeper) secretsToWrite(ctx context.Context, s step, target *rendering) []object {
+	return slices.DeleteFunc(slices.Concat(target.objects, target.hooksOf(s)), func(obj object) bool {
+		if !obj.IsSecret() || s == rollback {
 			return !obj.IsSecret()
 		}
-		live, err := o.cluster.Get(ctx, obj.ID)
+		live, err := k.cluster.Get(ctx, obj.ID)
 		return err != nil || (live != nil && managed.Matches(obj.Body(), live)) // the comparison reports the error
 	})
 }
 
-// renderTarget renders the chart and the values of an intent's target as an upgrade.
-func (o *operation) renderTarget(ctx context.Context, in *intent) (now *rendering, err error) {
-	if in.undoes != nil {
-		return renderUndoTarget(ctx, o, in)
-	}
-	loaded := in.chart
-	if loaded == nil {
-		if loaded, err = o.loader.fetchChart(ctx, o.history); err != nil {
-			return nil, err
-		}
-	}
-	if now, err = o.quietRenderer(in.target).render(ctx, upgrade, loaded, in.values); err == nil && now.hidesLookups {
+// renderTarget renders the chart and the values of an intent as an upgrade, with the patches of its target.
+func renderTarget(ctx context.Context, s *liveRelease, in intent) (*rendering, error) {
+	now, err := s.quietRenderer(in.target).render(ctx, upgrade, in.chart, in.values)
+	if err == nil && now.hidesLookups {
 		return nil, errors.New("it parses or checks the data of a Secret")
 	}
 	return now, err
 }
 
-func (o *operation) quietRenderer(revision *release.Release) *renderer {
-	return &renderer{liveRelease: o.liveRelease, parser: o.parser, out: o.out, patches: storedPatches(revision), rolledBack: true, unattended: true}
+func (s *liveRelease) quietRenderer(revision *release.Release) *renderer {
+	return &renderer{liveRelease: s, patches: storedPatches(revision), rolledBack: true, unattended: true}
 }
 
 // generatedIn returns secrecy.Generated for a revision. Earlier releases of gitopsctr have recorded that for Secrets at most, so the stored
 // chart is rendered again. That finds nothing in its dependencies, which Helm does not store.
-func (o *operation) generatedIn(ctx context.Context, revision *release.Release) map[string][]string {
+func (k passwordKeeper) generatedIn(ctx context.Context, revision *release.Release) map[string][]string {
 	recorded := secrecyOf(revision)
 	if len(recorded.Fields) == 0 {
 		return nil
 	}
-	again, err := o.quietRenderer(revision).render(ctx, upgrade, storedChart(revision), values{tree: revision.Config})
+	again, err := k.quietRenderer(revision).render(ctx, upgrade, storedChart(revision), values{tree: revision.Config})
 	if err != nil { // it may need the templates of a dependency
 		return recorded.Generated
 	}
@@ -128,15 +128,15 @@ func storedChart(revision *release.Release) *loadedChart {
 }
 
 // withLookups returns a copy of the target's revision whose objects have the looked-up data of now, a new rendering of its chart.
-func (o *operation) withLookups(ctx context.Context, target, now *rendering) (*release.Release, error) {
+func (k passwordKeeper) withLookups(ctx context.Context, target, now *rendering) (*release.Release, error) {
 	stored := target.revision
-	last, err := o.parser.read(o.history.last())
+	last, err := k.parser.read(k.history.last())
 	if err != nil {
 		return nil, err
 	}
-	l := lookups{parser: o.parser, now: now, last: last}
+	l := lookups{parser: k.parser, now: now, last: last}
 	if last.revision.Version != stored.Version {
-		l.generated = o.generatedIn(ctx, last.revision)
+		l.generated = k.generatedIn(ctx, last.revision)
 	}
 	revision, copied, metadata := *stored, *stored.Chart, *stored.Chart.Metadata
 	metadata.Annotations = maps.Clone(metadata.Annotations)

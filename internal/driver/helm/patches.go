@@ -50,14 +50,6 @@ func storedPatches(revision *release.Release) (p values) {
 	return p
 }
 
-// hasUnknown reports whether one of the values or a part of the patches is known only after another Unit's apply.
-func (in *intent) hasUnknown() bool { return len(in.values.unknown)+len(in.patches.unknown) > 0 }
-
-// hasSettings reports whether the intent is known to have the given values and patches.
-func (in *intent) hasSettings(chartValues, patches tree) bool {
-	return !in.hasUnknown() && in.values.equal(chartValues) && in.patches.equal(patches)
-}
-
 // A patcher is the post-renderer of one Helm action.
 type patcher struct {
 	patches   tree

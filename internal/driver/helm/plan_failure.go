@@ -28,7 +28,7 @@ const (
 var errLastDeployment = errors.New("its last deployment is not available for a comparison")
 
 // judgeRendering decides about the error of a chart in a plan. Helm's errors have no types, so it reads their text.
-func (o *operation) judgeRendering(ctx context.Context, in *intent, failure error) severity {
+func (pl *planner) judgeRendering(ctx context.Context, in intent, failure error) severity {
 	says := func(text string) bool { return strings.Contains(failure.Error(), text) }
 	cause := chart.Failure(failure.Error())
 	var mayRenderLater bool
@@ -38,15 +38,15 @@ func (o *operation) judgeRendering(ctx context.Context, in *intent, failure erro
 	case in.target != nil, cause.IsSyntaxError():
 		return broken
 	case asPatchError(failure) != nil:
-		mayRenderLater = hasUnknownStructure(in, asPatchError(failure)) || mayRenderOtherObjects(ctx, o, in)
-	case in.values.madeUp, anyBelow(o.unit.Guessed, "/chart"), cause.IsInGuessedValue(o.unit.Spec, "/values", o.unit.Guessed):
+		mayRenderLater = hasUnknownStructure(in.inputs, asPatchError(failure)) || pl.mayRenderOtherObjects(ctx, pl.unit, in.inputs)
+	case in.values.madeUp, anyBelow(pl.unit.Guessed, "/chart"), cause.IsInGuessedValue(pl.unit.Spec, "/values", pl.unit.Guessed):
 		mayRenderLater = true
 	case says("values don't meet the specifications of the schema"):
 		return broken
 	case cause.IsNilValue():
-		mayRenderLater = o.rendersAsUpgrade(ctx, in)
-	case o.cluster == nil, o.awaitsProducer(ctx, in):
-		mayRenderLater = says("chart requires kubeVersion") || in.readsCluster() || o.rendersAsUpgrade(ctx, in)
+		mayRenderLater = pl.rendersAsUpgrade(ctx, in)
+	case pl.cluster == nil, awaitsProducer(ctx, pl.unit, in.inputs):
+		mayRenderLater = says("chart requires kubeVersion") || in.readsCluster() || pl.rendersAsUpgrade(ctx, in)
 	}
 	switch {
 	case !mayRenderLater:
@@ -61,42 +61,47 @@ func (o *operation) judgeRendering(ctx context.Context, in *intent, failure erro
 var operationValue = regexp.MustCompile(`^/patches/\d+/patch/\d+/value(/|$)`)
 
 // hasUnknownStructure reports whether a patch may have failed because an unknown value stands for a mapping or a list.
-func hasUnknownStructure(in *intent, failure *document.Error) bool {
+func hasUnknownStructure(in inputs, failure *document.Error) bool {
 	return slices.ContainsFunc(in.patches.unknown, func(pointer string) bool {
 		return below("/spec"+pointer, []string{failure.Pointer}) && !operationValue.MatchString(pointer)
 	})
 }
 
-// awaitsProducer reports whether another Unit may change the cluster before this one is deployed.
-func (o *operation) awaitsProducer(ctx context.Context, in *intent) bool {
-	if len(o.unit.Guessed) > 0 || in.hasUnknown() {
+// mayRenderOtherObjects reports whether the deployment may render other objects than a plan, which lacks values or the cluster's
+// final state.
+func (s *liveRelease) mayRenderOtherObjects(ctx context.Context, u driver.Unit, in inputs) bool {
+	isChartInput := func(pointer string) bool { return !below(pointer, []string{patchesPointer, clusterPointer}) }
+	if len(in.values.unknown) > 0 || slices.ContainsFunc(u.Guessed, isChartInput) {
 		return true
 	}
-	if o.unit.Ownership == nil {
+	clusterMayDiffer := s.cluster == nil || awaitsProducer(ctx, u, in)
+	return clusterMayDiffer && in.readsCluster()
+}
+
+// awaitsProducer reports whether another Unit may change the cluster before this one is deployed.
+func awaitsProducer(ctx context.Context, u driver.Unit, in inputs) bool {
+	if len(u.Guessed) > 0 || in.hasUnknown() {
+		return true
+	}
+	if u.Ownership == nil {
 		return false
 	}
-	ownership, err := o.unit.Ownership(ctx)
+	ownership, err := u.Ownership(ctx)
 	return err == nil && len(ownership.Pending) > 0 // after an error, the caller reports the chart's failure
 }
 
-// readsCluster reports whether the output of the loaded chart may depend on the cluster.
-func (in *intent) readsCluster() bool {
-	loaded, err := in.chart.load()
-	return err == nil && chart.ReadsCluster(loaded, in.values.tree)
-}
-
 // rendersAsUpgrade reports whether a chart has failed only because a plan without a cluster renders an upgrade as an installation.
-func (o *operation) rendersAsUpgrade(ctx context.Context, in *intent) bool {
-	if o.cluster != nil || o.isNew() {
+func (pl *planner) rendersAsUpgrade(ctx context.Context, in intent) bool {
+	if pl.cluster != nil || isNew(pl.unit) {
 		return false
 	}
-	_, err := o.renderer.renderVariant(ctx, upgrade, in.chart, variant{values: in.values.copy()})
+	_, err := pl.renderer.renderVariant(ctx, upgrade, in.chart, variant{values: in.values.copy()})
 	return err == nil
 }
 
 // withGuesses adds the remedy for a chart that needs the new value of a producer.
-func (o *operation) withGuesses(err error) error {
-	if failure, ok := errors.AsType[*driver.Error](err); ok && anyBelow(o.unit.Guessed, "/values") {
+func withGuesses(u driver.Unit, err error) error {
+	if failure, ok := errors.AsType[*driver.Error](err); ok && anyBelow(u.Guessed, "/values") {
 		failure.Fix = "correct the chart or its values; if it only lacks a producer's new value, give that reference a dryFallback"
 	}
 	return err

@@ -9,89 +9,131 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// reconcile previews the step, has it reviewed and runs it.
-func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
-	o.renderer.unattended = o.unit.Reviewer == nil
-	in, err := o.prepare(ctx)
-	o.passOnWarnings()
+// reconcileRelease previews the step, has it reviewed and runs it.
+func reconcileRelease(ctx context.Context, d *Driver, u driver.Unit, out output) (driver.Result, error) {
+	s, err := d.connect(ctx, u, out.secrets)
 	if err != nil {
-		return driver.Result{Warnings: o.out.Warnings()}, err
+		return driver.Result{}, err
 	}
-	o.warnAboutStep(ctx, in)
-	err = o.execute(ctx, in, in.changes(o.liveRelease, o.secrets))
-	o.passOnWarnings()
+	r := &reconciler{liveRelease: s, driver: d, unit: u, out: out, chooser: d.newChooser(s, u),
+		renderer: newRenderer(s, u, out.Transcript, u.Reviewer == nil)}
+	done, err := r.reconcile(ctx)
 	if err != nil {
-		err = undoFailure(ctx, o, in, err)
-		return driver.Result{Warnings: o.out.Warnings()}, err
+		return driver.Result{Warnings: out.Warnings()}, err
 	}
-	var recorded result
-	r := &recorded.Release
-	r.Name = o.spec.ReleaseName
-	r.Namespace = o.spec.Namespace
-	r.Chart = o.recordedChart(ctx, in)
-	r.Revision = o.recordedRevision(ctx, in)
-	r.AppVersion = in.rendering.revision.Chart.AppVersion()
-	done := diff.Plan(in.changes(o.liveRelease, o.secrets)) // the step may have deferred a deletion
-	return driver.Result{Result: document.From(recorded), State: string(o.identity), Changes: done.Changes, Text: done.Text, Warnings: o.out.Warnings()}, nil
+	recorded := document.From(r.resultOf(ctx, done))
+	plan := diff.Plan(done.changes())
+	return driver.Result{Result: recorded, State: string(s.identity), Changes: plan.Changes, Text: plan.Text, Warnings: out.Warnings()}, nil
+}
+
+// A reconciler deploys one Unit.
+type reconciler struct {
+	*liveRelease
+	driver   *Driver
+	unit     driver.Unit
+	out      output
+	chooser  chooser
+	renderer *renderer
+}
+
+// reconcile runs the step that the Unit needs, and returns its preview with the effects as they were carried out.
+func (r *reconciler) reconcile(ctx context.Context) (done *preview, _ error) {
+	p, err := r.prepare(ctx)
+	r.out.passOnWarnings(r.cluster)
+	if err != nil {
+		return nil, err
+	}
+	r.out.WarnAll(r.driver.newAdvisor(p, r.unit).stepWarnings(ctx)...)
+	changes := p.changes()
+	if err = newReviewer(p, r.unit, r.renderer).review(ctx, changes); err == nil {
+		done, err = execute(ctx, r.unit, r.out, p, changes)
+	}
+	r.out.passOnWarnings(r.cluster)
+	if err != nil {
+		return nil, undoFailure(ctx, r.driver, r.unit, r.out, p, err)
+	}
+	return done, nil
+}
+
+// prepare checks that the Unit may change the release, and returns the previewed and validated step. It changes nothing.
+func (r *reconciler) prepare(ctx context.Context) (*preview, error) {
+	if err := r.checkRelease(ctx); err != nil {
+		return nil, err
+	}
+	p, err := r.preview(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r.out.WarnAll(p.unadopted.Warnings(r.unit)...) // before the conflicts, because it names the remedy for those with Argo CD and Flux
+	if p.conflicts != nil {
+		return nil, p.conflicts
+	}
+	warnings, err := checkImages(ctx, r.unit, p)
+	if err != nil {
+		return nil, err
+	}
+	r.out.WarnAll(warnings...)
+	return newValidator(p, r.unit, false, r.out.Transcript).validateDeployment(ctx)
+}
+
+// checkRelease returns all reasons for which the Unit may not change the release.
+func (r *reconciler) checkRelease(ctx context.Context) error {
+	guard := &ownerGuard{liveRelease: r.liveRelease, unit: r.unit}
+	taken := guard.check(ctx)
+	warnings, outdated := r.chooser.loader.checkArchives(ctx)
+	r.out.WarnAll(warnings...)
+	return errors.Join(taken, guard.checkRecords(), outdated, r.checkUnfinished(ctx, r.unit))
+}
+
+// preview chooses the step and previews it.
+func (r *reconciler) preview(ctx context.Context) (*preview, error) {
+	in, err := r.chooser.choose(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r.out.WarnAll(r.missingValues(r.unit, in.values)...)
+	previewer := newPreviewer(r.renderer, r.chooser.loader, r.unit, false)
+	p, err := previewer.preview(ctx, in)
+	r.out.WarnAll(r.driver.newAdvisor(p, r.unit).otherNamespaces(ctx)...) // it may explain the error
+	if err != nil || !p.idle() || !r.unit.Mode.Redeploy {
+		return p, err
+	}
+	// A redeployment is requested although nothing has drifted: upgrade, to run lookups and hooks again.
+	if in, err = r.chooser.fromChart(ctx, upgrade, in.inputs); err != nil {
+		return nil, err
+	}
+	return previewer.preview(ctx, in)
+}
+
+// resultOf returns the result for the Receipt of a step that has succeeded.
+func (r *reconciler) resultOf(ctx context.Context, p *preview) (recorded result) {
+	recorded.Release.Name = r.spec.ReleaseName
+	recorded.Release.Namespace = r.spec.Namespace
+	recorded.Release.Chart = r.recordedChart(ctx, p)
+	recorded.Release.Revision = r.recordedRevision(ctx, p)
+	recorded.Release.AppVersion = p.rendering.revision.Chart.AppVersion()
+	return recorded
 }
 
 // recordedChart returns the chart for the Receipt. The result of a document may have been carried from a chart with other foreign
 // settings. Running that document again must give the same result, so it repeats that chart, unless prepare may have made another one.
-func (o *operation) recordedChart(ctx context.Context, in *intent) chartID {
-	u := o.unit
-	if o.spec.Chart == nil && o.spec.Prepare == nil && u.Previous.Spec != nil && document.Equal(u.Previous.Spec(ctx), u.Spec) {
+func (r *reconciler) recordedChart(ctx context.Context, p *preview) chartID {
+	u := r.unit
+	if r.spec.Chart == nil && r.spec.Prepare == nil && u.Previous.Spec != nil && document.Equal(u.Previous.Spec(ctx), u.Spec) {
 		return document.As[result](u.Previous.Result).Release.Chart
 	}
-	return in.chartID
+	return p.chartID
 }
 
 // recordedRevision returns the revision number for the Receipt. If neither the spec nor a secret has changed, it repeats the
 // number of the previous Receipt, because running the same document again must give the same result.
-func (o *operation) recordedRevision(ctx context.Context, in *intent) int {
-	u := o.unit
+func (r *reconciler) recordedRevision(ctx context.Context, p *preview) int {
+	u := r.unit
 	switch {
 	case u.Previous.Spec != nil && !u.SecretsChanged && document.Equal(u.Previous.Spec(ctx), u.Spec):
 		return document.As[result](u.Previous.Result).Release.Revision
-	case in.idle():
-		return in.target.Version
+	case p.idle():
+		return p.target.Version
 	}
-	return o.history.nextRevision()
-}
-
-// prepare connects, checks that the Unit may change the release, and returns the previewed and validated step. It changes nothing.
-func (o *operation) prepare(ctx context.Context) (*intent, error) {
-	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
-		return nil, err
-	}
-	if err := errors.Join(o.owners.check(ctx), o.checkRecords(), o.checkArchives(ctx), o.checkUnfinished(ctx, o.unit)); err != nil {
-		return nil, err
-	}
-	in, err := o.decide(ctx)
-	if err != nil {
-		return nil, err
-	}
-	o.warnAboutMissingValues(in)
-	err = o.preview(ctx, in)
-	o.warnAboutOtherNamespaces(ctx, in) // it may explain the error
-	if err != nil {
-		return nil, err
-	}
-	if in.idle() && o.unit.Mode.Redeploy { // a redeployment is requested although nothing has drifted: upgrade, to run lookups and hooks again
-		in.step = upgrade
-		in.target = nil
-		if err := o.loadChart(ctx, in); err != nil {
-			return nil, err
-		}
-		if err := o.preview(ctx, in); err != nil {
-			return nil, err
-		}
-	}
-	o.warnAboutUnadopted(in)
-	if in.conflicts != nil {
-		return nil, in.conflicts
-	}
-	if err := o.checkImages(ctx, in); err != nil {
-		return nil, err
-	}
-	return in, o.comparer(in).validateDeployment(ctx)
+	return r.history.nextRevision()
 }

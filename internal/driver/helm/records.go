@@ -18,35 +18,37 @@ import (
 
 // checkRecords refuses to take a release whose objects are in another namespace than its records. That would
 // deploy a second copy of the objects, and leave the running ones alone.
-func (o *operation) checkRecords() error {
-	current := o.history.current()
-	if current == nil || current.Namespace == o.spec.Namespace || !o.takesRelease(o.unit) {
+func (g *ownerGuard) checkRecords() error {
+	current := g.history.current()
+	if current == nil || current.Namespace == g.spec.Namespace || !g.takesRelease(g.unit) {
 		return nil
 	}
-	return &driver.Error{Op: "take over " + o.spec.String(), Pointer: "/namespace",
-		Detail: "only its records are in " + o.spec.Namespace + ", and its objects are in " + current.Namespace,
-		Fix:    o.spec.takeoverRemedy(o.spec.Namespace, current.Namespace)}
+	return &driver.Error{Op: "take over " + g.spec.String(), Pointer: "/namespace",
+		Detail: "only its records are in " + g.spec.Namespace + ", and its objects are in " + current.Namespace,
+		Fix:    g.spec.takeoverRemedy(g.spec.Namespace, current.Namespace)}
 }
 
-// warnAboutOtherNamespaces warns before an installation if a release of the same name has its records in another namespace.
-func (o *operation) warnAboutOtherNamespaces(ctx context.Context, in *intent) {
-	if o.cluster == nil || in.step != install {
-		return
+// otherNamespaces warns before an installation if a release of the same name has its records in another namespace.
+func (a advisor) otherNamespaces(ctx context.Context) (warnings []string) {
+	if a.cluster == nil || a.preview.step != install {
+		return nil
 	}
-	releases, err := o.unownedReleases(ctx)
+	releases, err := a.unownedReleases(ctx)
 	if err != nil { // many jobs may not list the Secrets of all namespaces
-		releases = o.fluxReleases(in)
+		releases = a.fluxReleases()
 	}
 	for _, records := range slices.Sorted(maps.Keys(releases)) {
-		o.out.Warn("this installs a new release in %s, although a release named %s exists in %s; to take that one over, %s",
-			o.spec.Namespace, o.spec.ReleaseName, records, o.spec.takeoverRemedy(records, releases[records]))
+		warnings = append(warnings, fmt.Sprintf("this installs a new release in %s, although a release named %s exists in %s; "+
+			"to take that one over, %s",
+			a.spec.Namespace, a.spec.ReleaseName, records, a.spec.takeoverRemedy(records, releases[records])))
 	}
+	return warnings
 }
 
 // unownedReleases returns the other releases of the same name, as a map from the namespace of the records to that of the objects. The
 // releases of other Units do not count, because environments often share a cluster.
-func (o *operation) unownedReleases(ctx context.Context) (map[string]string, error) {
-	records, err := o.cluster.SecretMetadata(ctx, "owner=helm,name="+o.spec.ReleaseName+",status notin (superseded,uninstalled)")
+func (a advisor) unownedReleases(ctx context.Context) (map[string]string, error) {
+	records, err := a.cluster.SecretMetadata(ctx, "owner=helm,name="+a.spec.ReleaseName+",status notin (superseded,uninstalled)")
 	if err != nil {
 		return nil, err
 	}
@@ -55,17 +57,18 @@ func (o *operation) unownedReleases(ctx context.Context) (map[string]string, err
 		releases[record.Namespace] = record.Namespace
 	}
 	for _, record := range records {
-		if record.Labels[deployers.UnitLabel] != "" || record.Namespace == o.spec.Namespace {
+		if record.Labels[deployers.UnitLabel] != "" || record.Namespace == a.spec.Namespace {
 			delete(releases, record.Namespace)
 		}
 	}
 	const shown = 5
 	for i, namespace := range slices.Sorted(maps.Keys(releases)) {
-		revisions, err := o.helm.query(revisionQuery{Release: deployers.Release{Namespace: namespace, Name: o.spec.ReleaseName}, status: status.StatusDeployed})
+		other := deployers.Release{Namespace: namespace, Name: a.spec.ReleaseName}
+		revisions, err := a.helm.query(revisionQuery{Release: other, status: status.StatusDeployed})
 		if err == nil && len(revisions) > 0 {
 			releases[namespace] = revisions.last().Namespace
 		}
-		if i >= shown && releases[namespace] != o.spec.Namespace {
+		if i >= shown && releases[namespace] != a.spec.Namespace {
 			delete(releases, namespace)
 		}
 	}
@@ -74,12 +77,12 @@ func (o *operation) unownedReleases(ctx context.Context) (map[string]string, err
 
 // fluxReleases is like unownedReleases, but asks the running objects. Flux labels them with the namespace of its HelmRelease, where it
 // stores the records by default.
-func (o *operation) fluxReleases(in *intent) map[string]string {
+func (a advisor) fluxReleases() map[string]string {
 	releases := map[string]string{}
-	for _, live := range in.running {
+	for _, live := range a.preview.running {
 		records := live.GetLabels()["helm.toolkit.fluxcd.io/namespace"]
-		if records != "" && records != o.spec.Namespace && o.spec.owns(live) {
-			releases[records] = o.spec.Namespace
+		if records != "" && records != a.spec.Namespace && a.spec.owns(live) {
+			releases[records] = a.spec.Namespace
 		}
 	}
 	return releases

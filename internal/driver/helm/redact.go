@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -145,4 +146,18 @@ func redactDiffering(text string, varied error) string {
 		}
 	}
 	return strings.Join(words, " ")
+}
+
+// redactStoredValues registers the secret values of the stored revisions for redaction, because a plan shows their manifests. These
+// are the values that a revision records as secret, and those at the paths of the Unit's present secrets.
+//
+// A revision that was deployed with the helm command records nothing. Any of its values may be a secret, so the others are
+// registered too.
+func (s *liveRelease) redactStoredValues(mask *driver.Masker, present values) {
+	for _, revision := range s.history.traceable() {
+		mask.Add(stringsBelow(revision.Config, slices.Concat(present.secret, secrecyOf(revision).Values))...)
+		if revision.Labels[deployers.UnitLabel] == "" {
+			s.parser.secrets.addForeign(revision.Config, present)
+		}
+	}
 }

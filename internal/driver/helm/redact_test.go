@@ -39,8 +39,8 @@ func TestValuesOfAReleaseFromBeforeItsTakeoverAreRedacted(t *testing.T) {
 			byHand(revision)
 		}
 		o := offline(driver.Unit{Spec: specOf(t, "")}, revision)
-		o.redactStoredValues(values{tree: tree{"url": "https://shop.example.test"}})
-		if got := o.secrets.replacer().Replace(text); got != c.want {
+		o.redactStoredValues(o.mask, values{tree: tree{"url": "https://shop.example.test"}})
+		if got := o.out.secrets.replacer().Replace(text); got != c.want {
 			t.Errorf("%s: want %q, got %q", name, c.want, got)
 		}
 	}
@@ -93,13 +93,12 @@ func TestPlanHidesWhatDependsOnASecret(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o := offline(withPassword(t, c.template, c.password))
-			in, err := o.decide(t.Context())
-			must(t, err)
-			if err := o.preview(t.Context(), in); err != nil {
+			in, err := o.preview(t)
+			if err != nil {
 				wantText(t, err.Error(), c.want...)
 				return
 			}
-			wantText(t, diff.Plan(in.changes(o.liveRelease, o.secrets)).Text+strings.Join(o.out.Warnings(), "\n"), c.want...)
+			wantText(t, diff.Plan(in.changes()).Text+strings.Join(o.out.Warnings(), "\n"), c.want...)
 		})
 	}
 }
@@ -108,13 +107,12 @@ func TestNameInASecretIsNotRedacted(t *testing.T) {
 	t.Parallel()
 	secret := hookOf("Secret", "login", "pre-upgrade", "") + "stringData: {user: order-service, password: canary-password}\n"
 	o := offline(unitOf(t, secret+configMap("order-service", "order-service/canary-password"), ""), revisionOf(1, status.StatusDeployed, ""))
-	in, err := o.decide(t.Context())
+	in, err := o.preview(t)
 	must(t, err)
-	must(t, o.preview(t.Context(), in))
-	proposal, err := diff.Proposal(in.changes(o.liveRelease, o.secrets))
+	proposal, err := diff.Proposal(in.changes())
 	must(t, err)
 	wantText(t, proposal.Text, "x: order-service/***", "user: '***'", "!canary")
-	wantText(t, o.secrets.redactError("order-service/canary-password"), "order-service/***")
+	wantText(t, o.out.secrets.redactError("order-service/canary-password"), "order-service/***")
 	var reviewed strings.Builder
 	must(t, proposal.JSON(t.Context(), &reviewed))
 	wantText(t, reviewed.String(), `"order-service/***"`)
@@ -125,20 +123,18 @@ func TestRevisionRemembersItsSecrets(t *testing.T) {
 	t.Parallel()
 	first := offline(withPassword(t, configMap("a", "{{ .Values.password | upper }}")+
 		configMap("'b-{{ randAlpha 20 | lower }}'", "{{ .Values.password | title }}"), "canary"))
-	in, err := first.decide(t.Context())
+	in, err := first.preview(t)
 	must(t, err)
-	must(t, first.preview(t.Context(), in))
-	wantText(t, first.secrets.redactError("invalid: CANARY in ConfigMap"), "!CANARY", "ConfigMap")
+	wantText(t, first.out.secrets.redactError("invalid: CANARY in ConfigMap"), "!CANARY", "ConfigMap")
 	deployed := revisionOf(1, status.StatusDeployed, in.rendering.revision.Manifest)
 	deployed.Config = in.values.tree
 	must(t, in.rendering.annotate(deployed.Chart, in.values))
 
 	next := offline(unitOf(t, configMap("a", "plain"), ""), deployed)
-	in, err = next.decide(t.Context())
+	in, err = next.preview(t)
 	must(t, err)
-	must(t, next.preview(t.Context(), in))
-	wantText(t, diff.Plan(in.changes(next.liveRelease, next.secrets)).Text, "a: update", ": destroy", "!CANARY", "!Canary")
-	wantText(t, next.driver.options.Mask.String("canary")+next.secrets.redactError("CANARY"), "!canary", "!CANARY")
+	wantText(t, diff.Plan(in.changes()).Text, "a: update", ": destroy", "!CANARY", "!Canary")
+	wantText(t, next.mask.String("canary")+next.out.secrets.redactError("CANARY"), "!canary", "!CANARY")
 
 	plain := revisionOf(2, status.StatusDeployed, "").Chart
 	must(t, in.rendering.annotate(plain, in.values))
@@ -150,9 +146,8 @@ func TestRevisionRemembersItsSecrets(t *testing.T) {
 func TestWarningsAreRedactedAndPrintedOnce(t *testing.T) {
 	t.Parallel()
 	var log strings.Builder
-	o := newOperation(New(Options{}), driver.Unit{Spec: specOf(t, ""), Log: &log})
-	out := o.out
-	o.secrets.add(minGenerated, "canary")
+	out := newOutput(&log)
+	out.secrets.add(minGenerated, "canary")
 	for range 2 {
 		out.Warn("failed: %v", errors.New("bad canary"))
 	}

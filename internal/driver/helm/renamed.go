@@ -14,37 +14,46 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// warnAboutFormerRelease warns that the release of the Unit's last deployment stays installed, because releaseName or namespace has
-// changed. The advice depends on a preview of that release's uninstallation.
-func (o *operation) warnAboutFormerRelease(ctx context.Context, in *intent, name deployers.Release) {
-	u := o.unit
+// formerRelease warns that the release of the Unit's last deployment stays installed, because releaseName or namespace has changed. The
+// advice depends on a preview of that release's uninstallation.
+func (a advisor) formerRelease(ctx context.Context, name deployers.Release) []string {
+	warning := func(advice string) []string {
+		return []string{fmt.Sprintf("%s is no longer managed and stays installed; %s", name, advice)}
+	}
+	const general = "uninstalling it may delete data, and objects that are still in use"
+	if a.cluster == nil || a.preview.rendering == nil {
+		return warning(general)
+	}
+	u := a.unit
 	u.Spec = u.Spec.With("releaseName", document.NewString(name.Name)).With("namespace", document.NewString(name.Namespace))
 	u.Log = io.Discard
-	former := newOperation(o.driver, u)
-	advice := "uninstalling it may delete data, and objects that are still in use"
-	canCompare := o.cluster != nil && in.rendering != nil
-	if canCompare && former.connect(ctx, o.driver.clusters, u) == nil { // a warning is not worth failing the step
-		if len(former.history.live()) == 0 {
-			return
-		}
-		if uninstallation, err := former.previewTeardown(ctx); err == nil && uninstallation != nil {
-			advice = o.removalAdvice(in, former.spec, uninstallation)
-		}
+	out := newOutput(u.Log)
+	former, err := a.driver.connect(ctx, u, out.secrets)
+	if err != nil { // a warning is not worth failing the step
+		return warning(general)
 	}
-	o.out.Warn("%s is no longer managed and stays installed; %s", name, advice)
+	if len(former.history.live()) == 0 {
+		return nil
+	}
+	uninstallation, err := a.driver.newTeardown(former, u, out).preview(ctx)
+	if err != nil || uninstallation == nil {
+		return warning(general)
+	}
+	return warning(a.removalAdvice(uninstallation))
 }
 
 // removalAdvice says how to get rid of a former release. It never offers helm uninstall while one of the release's objects is needed
 // elsewhere, because many versions of Helm delete an object whichever release has it now.
-func (o *operation) removalAdvice(in *intent, former spec, uninstallation *intent) string {
+func (a advisor) removalAdvice(uninstallation *preview) string {
 	const shown = 5
+	former := uninstallation.release.spec
 	var needed, data, others []string
 	for _, e := range uninstallation.effects {
 		if e.losesData() {
 			data = append(data, e.String())
 		}
 		switch {
-		case e.Action == diff.Move, e.Action.Destructive() && in.needs(&e):
+		case e.Action == diff.Move, e.Action.Destructive() && a.preview.needs(e):
 			needed = append(needed, e.String())
 		case e.Action == diff.Destroy && !e.indirect:
 			others = append(others, e.String())
@@ -62,15 +71,15 @@ func (o *operation) removalAdvice(in *intent, former spec, uninstallation *inten
 		return advice
 	case len(data) > 0:
 		return fmt.Sprintf("to keep using %s, %s again; otherwise delete the release and this data with %s",
-			wording.Some(data, shown), o.spec.renaming(former.release()), uninstall)
+			wording.Some(data, shown), a.spec.renaming(former.release()), uninstall)
 	}
 	return "after this deployment, remove it with " + uninstall
 }
 
 // needs reports whether the step's release declares the object of another release's effect, or an object in it.
-func (in *intent) needs(e *effect) bool {
+func (p *preview) needs(e effect) bool {
 	container := cmp.Or(e.live, e.Before)
-	return slices.ContainsFunc(in.declared(), func(key manifest.Key) bool {
+	return slices.ContainsFunc(p.declared(), func(key manifest.Key) bool {
 		return key == e.Key() || (container != nil && manifest.Contains(container, key))
 	})
 }

@@ -31,8 +31,8 @@ import (
 // A renderer renders a chart by running Helm's install or upgrade action as a dry run.
 type renderer struct {
 	*liveRelease
-	parser *parser
-	out    *transcript.Transcript
+	// out gets the warning about hidden objects. An unattended renderer does not use it.
+	out *transcript.Transcript
 	// patches are applied to each rendering.
 	patches values
 	// rolledBack is set while the Unit deploys a rollback.
@@ -42,6 +42,10 @@ type renderer struct {
 	unattended bool
 	// foundSecret is set once the chart has read a Secret with lookup.
 	foundSecret atomic.Bool
+}
+
+func newRenderer(s *liveRelease, u driver.Unit, out *transcript.Transcript, unattended bool) *renderer {
+	return &renderer{liveRelease: s, out: out, patches: patchesOf(u), rolledBack: u.Mode.RolledBack, unattended: unattended}
 }
 
 // A variant holds the inputs of one rendering. Comparing the renderings of two variants shows which fields depend on the input

@@ -2,25 +2,23 @@ package helm
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // changes returns the change of the release and those of its objects, without secrets.
-func (in *intent) changes(s *liveRelease, r *redactor) (changes []diff.Change) {
-	if release := in.releaseChange(s); release.Action != diff.None {
+func (p *preview) changes() (changes []diff.Change) {
+	if release := p.releaseChange(); release.Action != diff.None {
 		changes = append(changes, release)
 	}
-	secrets := r.replacer()
-	for _, e := range in.effects {
+	secrets := p.release.parser.secrets.replacer()
+	for _, e := range p.effects {
 		if change := e.conceal(e.markUnknown(e.Change), secrets); change.Action != diff.None {
 			change.Shown = new(e.printed(e.Change, secrets))
 			changes = append(changes, e.showAgainstStoredHook(change, secrets))
@@ -31,23 +29,22 @@ func (in *intent) changes(s *liveRelease, r *redactor) (changes []diff.Change) {
 
 // showAgainstStoredHook makes a plan print the creation of a hook as its difference from the deployed revision's. Reviews still compare
 // the whole hook.
-func (e *effect) showAgainstStoredHook(change diff.Change, secrets *strings.Replacer) diff.Change {
+func (e effect) showAgainstStoredHook(change diff.Change, secrets *strings.Replacer) diff.Change {
 	if e.storedHook == nil || change.Action != diff.Create {
 		return change
 	}
-	both := effect{next: e.next, sensitive: slices.Concat(e.sensitive, e.storedHook.sensitive)}
+	both := effect{declaration: declaration{next: e.next, sensitive: slices.Concat(e.sensitive, e.storedHook.sensitive)}}
 	shown := both.printed(diff.Between(e.ID, e.storedHook.Body(), e.next.Body()), secrets)
 	note := "changed"
 	if shown.Action == diff.None {
 		note = "unchanged"
 	}
 	change.Shown = &shown
-	change.Notes = append(slices.Clone(change.Notes), note)
-	return change
+	return withNote(change, note)
 }
 
 // printed returns a change of the effect's object as a plan prints it: without secrets, and with the known parts of multi-line texts.
-func (e *effect) printed(change diff.Change, secrets *strings.Replacer) diff.Change {
+func (e effect) printed(change diff.Change, secrets *strings.Replacer) diff.Change {
 	change = e.conceal(e.markUnknown(change), secrets)
 	if e.next == nil || e.next.later == nil {
 		return change
@@ -59,7 +56,7 @@ func (e *effect) printed(change diff.Change, secrets *strings.Replacer) diff.Cha
 }
 
 // markUnknown returns a change of the effect's object in which the values that differ in each rendering are unknown.
-func (e *effect) markUnknown(change diff.Change) diff.Change {
+func (e effect) markUnknown(change diff.Change) diff.Change {
 	if e.next == nil {
 		return change
 	}
@@ -72,7 +69,7 @@ func (e *effect) markUnknown(change diff.Change) diff.Change {
 }
 
 // conceal returns a change of the effect's object without secrets.
-func (e *effect) conceal(change diff.Change, secrets *strings.Replacer) diff.Change {
+func (e effect) conceal(change diff.Change, secrets *strings.Replacer) diff.Change {
 	if change.IsCRD() { // CRDs are large, and have no secrets
 		return change
 	}
@@ -91,8 +88,9 @@ func (s spec) releaseID() manifest.ID {
 }
 
 // releaseChange returns the plan entry of the release itself, which shows the step and the chart.
-func (in *intent) releaseChange(s *liveRelease) diff.Change {
-	c := diff.Change{ID: s.spec.releaseID(), Action: diff.Update, Notes: []string{in.step.command()}}
+func (p *preview) releaseChange() diff.Change {
+	s := p.release
+	c := diff.Change{ID: s.spec.releaseID(), Action: diff.Update, Notes: []string{p.step.command()}}
 	// Only a published chart is named. If two pull requests change a chart at source.path and are deployed together, its digest is
 	// in neither reviewed plan. So such a chart is reviewed only by its effects on objects.
 	published := func(id chartID) *unstructured.Unstructured {
@@ -101,18 +99,18 @@ func (in *intent) releaseChange(s *liveRelease) diff.Change {
 		}
 		return &unstructured.Unstructured{Object: tree{"chart": string(id)}}
 	}
-	switch in.step {
+	switch p.step {
 	case install:
-		return in.installation(s.spec)
+		return p.installation(s.spec)
 	case restore:
 		c.Action = diff.None
 	case uninstall:
 		c.Action = diff.Destroy
-		if in.rendering == nil {
+		if p.rendering == nil {
 			c.Notes = append(c.Notes, "its objects could not be listed")
 		}
 	case upgrade, rollback:
-		c.Before, c.After = published(chartOf(s.history.current())), published(in.chartID)
+		c.Before, c.After = published(chartOf(s.history.current())), published(p.chartID)
 		if s.cluster != nil && s.history.owner() != s.self {
 			c.Notes = append(c.Notes, "takes over the existing release")
 		}
@@ -121,7 +119,7 @@ func (in *intent) releaseChange(s *liveRelease) diff.Change {
 }
 
 // installation returns the plan entry of a new release, which shows its chart, its patches and its values without secrets.
-func (in *intent) installation(s spec) diff.Change {
+func (in intent) installation(s spec) diff.Change {
 	c := diff.Change{ID: s.releaseID(), Action: diff.Create, Notes: []string{"helm install"},
 		After: &unstructured.Unstructured{Object: tree{"chart": string(in.chartID), "values": in.values.copy()}}}
 	maps.Copy(c.After.Object, in.patches.copy())
@@ -137,48 +135,4 @@ func (in *intent) installation(s spec) diff.Change {
 		return cmp.Or(in.patches.expected[pointer], in.values.expected[strings.TrimPrefix(pointer, "/values")])
 	})
 	return c
-}
-
-// review passes the changes of an intent to the Unit's reviewer, which records them in a plan and compares them with that record in
-// an apply. alternatives are further changes that a plan permits, in case the apply finds another cluster.
-//
-// An installation is reviewed by its chart and values instead of its new objects. Those objects depend on the cluster's version and
-// types, which a plan cannot know if the same pull request creates the cluster or installs a CRD.
-func (o *operation) review(ctx context.Context, in *intent, changes []diff.Change, alternatives ...diff.Change) error {
-	reviewer := o.unit.Reviewer
-	if reviewer == nil {
-		return nil
-	}
-	proposal, err := diff.Proposal(changes, in.declared()...)
-	if err != nil {
-		return err
-	}
-	if o.unit.ReviewsAdoption {
-		proposal.Takeovers = o.takeovers(in)
-	}
-	foreign, err := o.findForeign(ctx, in)
-	if err != nil {
-		return err
-	}
-	if o.expectsApplication() || len(foreign) > 0 {
-		return o.reviewAdoption(ctx, in, proposal, foreign)
-	}
-	if in.step == install { // keep the entry of the release itself, adopted objects and destructive changes
-		existing := map[string]bool{o.spec.releaseID().String(): true}
-		for _, e := range in.effects {
-			existing[e.String()] = e.foreign
-		}
-		proposal.Resources = slices.DeleteFunc(proposal.Resources, func(r changeset.Resource) bool {
-			return !existing[r.Address] && !r.Action.Destructive()
-		})
-	}
-	if in.step == uninstall { // keep only the entry of the release, because a plan without a cluster cannot list its objects
-		proposal.Resources = []changeset.Resource{in.asUninstallation(proposal.Resources[0])}
-	}
-	permitted, err := diff.Proposal(alternatives)
-	if err != nil {
-		return err
-	}
-	proposal.Resources = append(proposal.Resources, permitted.Resources...)
-	return reviewer.Review(ctx, proposal)
 }

@@ -9,22 +9,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// remove plans the deletion of the object by a step. state is its live object or its manifest. If the annotation
+// removal returns a change in which a step deletes the object. state is its live object or its manifest. If the annotation
 // helm.sh/resource-policy makes Helm skip the object, it stays instead and is no longer managed.
-func (e *effect) remove(state *unstructured.Unstructured, s step) {
+func removal(change diff.Change, state *unstructured.Unstructured, s step) diff.Change {
 	policy := kube.ResourcePolicyAnno + ": " + state.GetAnnotations()[kube.ResourcePolicyAnno]
 	if kept(state, s) {
-		e.Action = diff.Forget
-		e.Notes = []string{policy}
-		return
+		change.Action = diff.Forget
+		change.Notes = []string{policy}
+		return change
 	}
-	e.Action = diff.Destroy
-	if e.Cascades() {
-		e.Notes = append(e.Notes, "with all its objects")
+	change.Action = diff.Destroy
+	if change.Cascades() {
+		change = withNote(change, "with all its objects")
 	}
 	if meantToBeKept(state) {
-		e.Notes = append(e.Notes, "Helm ignores "+policy+" here; to keep the object, deploy it with the exact value keep first")
+		change = withNote(change, "Helm ignores "+policy+" here; to keep the object, deploy it with the exact value keep first")
 	}
+	return change
 }
 
 // kept reports whether Helm leaves an object that a step removes from the release. An upgrade or rollback needs exactly the resource

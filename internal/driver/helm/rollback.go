@@ -18,18 +18,18 @@ import (
 func (d *deployer) rollBack(ctx context.Context) error {
 	revisions := d.helm.config.Releases
 	stored := revisions.Driver
-	revisions.Driver = restoringStorage{stored, d.intent.target, d.intent.rendering.hooks}
+	revisions.Driver = restoringStorage{stored, d.preview.rendering.revision, d.preview.rendering.hooks}
 	defer func() { revisions.Driver = stored }()
 
 	a := action.NewRollback(d.helm.config)
-	a.Version = d.intent.target.Version
-	a.DisableHooks = d.intent.step == restore
+	a.Version = d.preview.target.Version
+	a.DisableHooks = d.preview.step == restore
 	a.MaxHistory = maxHistory
 	a.Timeout = d.spec.timeout()
 	a.WaitStrategy = d.spec.waitStrategy()
 	a.WaitForJobs = d.spec.WaitForJobs
 	a.Description = d.description()
-	a.ServerSideApply = strconv.FormatBool(d.intent.writer.serverSide)
+	a.ServerSideApply = strconv.FormatBool(d.preview.writer.serverSide)
 	a.ForceConflicts = d.forcesConflicts()
 	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	if err := a.Run(d.spec.ReleaseName); err != nil {
@@ -37,8 +37,8 @@ func (d *deployer) rollBack(ctx context.Context) error {
 	}
 	// The new revision has the owner labels of the target, which may name another Unit or none. An undo leaves them, because the Unit has
 	// failed to take the release over.
-	isLabelled := d.history.owner() == d.self && (history{d.intent.target}).owner() == d.self
-	if isLabelled || d.intent.undoes != nil {
+	isLabelled := d.history.owner() == d.self && (history{d.preview.target}).owner() == d.self
+	if isLabelled || d.preview.isUndo {
 		return nil
 	}
 	return d.claim()
@@ -46,7 +46,7 @@ func (d *deployer) rollBack(ctx context.Context) error {
 
 // A restoringStorage adapts the target of a rollback as Helm reads it. The record of that revision stays as it is.
 //
-// It gives Helm the target's content with the present passwords (see keepPasswords). It also adds the rollback's events to the hooks
+// It gives Helm the target's content with the present passwords (see passwordKeeper). It also adds the rollback's events to the hooks
 // that the rollback restores (see manifest.Object.IsRestoredIn), because Helm takes them from the stored revision.
 type restoringStorage struct {
 	helmstorage.Driver

@@ -224,8 +224,8 @@ func installedByHand(chart, fields string) func(*world) {
 // lastRevision edits the newest revision of a release.
 func lastRevision(fields string, edit func(*release.Release)) func(*world) {
 	return func(w *world) {
-		o := newOperation(w.driver(), unitOf(w.t, "", fields))
-		must(w.t, o.connect(w.t.Context(), o.driver.clusters, o.unit))
+		o, err := w.driver().connect(w.t.Context(), unitOf(w.t, "", fields), &redactor{})
+		must(w.t, err)
 		edit(o.history.last())
 		must(w.t, o.helm.config.Releases.Update(o.history.last()))
 	}

@@ -89,14 +89,14 @@ func (c *loadedChart) withoutKeywords(v values) []string {
 }
 
 var (
-	comparison = regexp.MustCompile(`[({ ](eq|ne|has|list) [^}]*`)
-	quotedWord = regexp.MustCompile(`"([\w.-]+)"`)
+	comparingCall = regexp.MustCompile(`[({ ](eq|ne|has|list) [^}]*`)
+	quotedWord    = regexp.MustCompile(`"([\w.-]+)"`)
 )
 
 // keywordsOf returns the quoted words that the templates of a chart and of its dependencies pass to eq, ne, has or list.
 func keywordsOf(c *helmchart.Chart) (words []string) {
 	for _, file := range c.Templates {
-		for _, arguments := range comparison.FindAllSubmatch(file.Data, -1) {
+		for _, arguments := range comparingCall.FindAllSubmatch(file.Data, -1) {
 			for _, match := range quotedWord.FindAllSubmatch(arguments[0], -1) {
 				words = append(words, string(match[1]))
 			}

@@ -92,6 +92,9 @@ func (s spec) timeout() time.Duration {
 	return time.Duration(cmp.Or(s.TimeoutSeconds, 300)) * time.Second
 }
 
+// forces reports whether the Unit overrides conflicts with other field managers.
+func (s spec) forces(mode driver.Mode) bool { return s.ForceConflicts || mode.Reapply }
+
 func (s spec) waitStrategy() kube.WaitStrategy {
 	if s.Wait {
 		return kube.StatusWatcherStrategy

@@ -56,8 +56,11 @@ func TestUndo(t *testing.T) {
 	}
 	upgradedMeanwhile := func(w *world) {
 		w.On("apply ServiceAccount shop/broken", func() error {
-			o := newOperation(w.driver(), unitOf(w.t, "", ""))
-			return errors.Join(o.connect(w.t.Context(), o.driver.clusters, o.unit), o.helm.config.Releases.Create(revisionOf(3, "deployed", aTwo)))
+			o, err := w.driver().connect(w.t.Context(), unitOf(w.t, "", ""), &redactor{})
+			if err != nil {
+				return err
+			}
+			return o.helm.config.Releases.Create(revisionOf(3, "deployed", aTwo))
 		})
 	}
 	runScenarios(t, deployingOrUndoing, map[string]scenario{

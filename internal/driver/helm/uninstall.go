@@ -15,7 +15,7 @@ func (d *deployer) uninstall(ctx context.Context) error {
 	d.out.Log("HELM    uninstall %s", d.spec)
 	revisions := d.helm.config.Releases
 	stored := revisions.Driver
-	revisions.Driver = purgingStorage{stored, sync.OnceValue(func() error { return deleteMissed(ctx, d.liveRelease, d.intent) })}
+	revisions.Driver = purgingStorage{stored, sync.OnceValue(func() error { return d.deleteMissed(ctx) })}
 	defer func() { revisions.Driver = stored }()
 
 	a := action.NewUninstall(d.helm.config)

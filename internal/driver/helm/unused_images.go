@@ -11,28 +11,28 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// checkImages fails a release that loses an image of the Unit's values (see package imagecheck), and warns about other missing images.
-func (o *operation) checkImages(ctx context.Context, in *intent) error {
-	if in.rendering == nil {
-		return nil
+// checkImages fails a release that loses an image of the Unit's values (see package imagecheck). It returns warnings for other missing
+// images.
+func checkImages(ctx context.Context, u driver.Unit, p *preview) (warnings []string, _ error) {
+	if p.rendering == nil {
+		return nil, nil
 	}
-	text := in.rendering.revision.Manifest
-	for _, hook := range in.rendering.revision.Hooks {
+	text := p.rendering.revision.Manifest
+	for _, hook := range p.rendering.revision.Hooks {
 		text += "\n" + hook.Manifest
 	}
-	warnings := imagecheck.Release{Images: chart.Images(o.unit.Spec, "/values", text, nil)}.Warnings()
-	isRelease := in.target == nil && !o.unit.Mode.Reapply && !o.unit.Mode.RolledBack
+	warnings = imagecheck.Release{Images: chart.Images(u.Spec, "/values", text, nil)}.Warnings()
+	isRelease := p.target == nil && !u.Mode.Reapply && !u.Mode.RolledBack
 	if len(warnings) > 0 && isRelease {
-		if err := checkLostImages(ctx, o.unit, in, text, o.parser); err != nil {
-			return err
+		if err := checkLostImages(ctx, u, p, text); err != nil {
+			return nil, err
 		}
 	}
-	o.out.WarnAll(warnings...)
-	return nil
+	return warnings, nil
 }
 
 // checkLostImages compares an installation or upgrade with the Unit's last deployment. text is its rendered chart.
-func checkLostImages(ctx context.Context, u driver.Unit, in *intent, text string, p *parser) error {
+func checkLostImages(ctx context.Context, u driver.Unit, p *preview, text string) error {
 	var previous imagecheck.Release
 	if u.Previous.Spec != nil {
 		spec := u.Previous.Spec(ctx)
@@ -41,18 +41,19 @@ func checkLostImages(ctx context.Context, u driver.Unit, in *intent, text string
 		}
 		previous.Images = chart.Images(spec, "/values", "", nil)
 	}
-	if current := p.liveRelease.history.current(); current != nil {
-		deployed, err := p.read(current)
+	if current := p.release.history.current(); current != nil {
+		deployed, err := p.release.parser.read(current)
 		if err != nil {
 			return err
 		}
 		previous.Objects = deployed.objectsAndHooks()
 	}
-	loaded, err := in.chart.load()
+	loaded, err := p.chart.load()
 	if err != nil {
 		return err
 	}
-	next := imagecheck.Release{Images: chart.Images(u.Spec, "/values", text, chart.ValueReads(loaded)), Objects: in.rendering.objectsAndHooks()}
+	images := chart.Images(u.Spec, "/values", text, chart.ValueReads(loaded))
+	next := imagecheck.Release{Images: images, Objects: p.rendering.objectsAndHooks()}
 	return next.Check(previous, func(entry string) (bool, error) { return hasImagePrecedent(ctx, u, entry) })
 }
 

@@ -15,12 +15,12 @@ import (
 func (d *deployer) upgrade(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newUpgrade(d.helm.config, d.spec, d.self)
 	a.Description = d.description()
-	a.PostRenderer = (&patcher{patches: d.intent.patches.tree, namespace: d.spec.Namespace, chart: c}).orNil()
-	a.ServerSideApply = strconv.FormatBool(d.intent.writer.serverSide)
+	a.PostRenderer = (&patcher{patches: d.preview.patches.tree, namespace: d.spec.Namespace, chart: c}).orNil()
+	a.ServerSideApply = strconv.FormatBool(d.preview.writer.serverSide)
 	a.ForceConflicts = d.forcesConflicts()
 	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	a.TakeOwnership = a.TakeOwnership || d.adopts()
-	return a.Run(d.spec.ReleaseName, c, d.intent.values.copy())
+	return a.Run(d.spec.ReleaseName, c, d.preview.values.copy())
 }
 
 // newUpgrade returns Helm's upgrade action with the settings that the deployment and its dry run have in common.

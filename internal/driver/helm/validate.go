@@ -17,18 +17,30 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/precheck"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
-// This file has the judge decide about the changed objects, to find those that the server refuses. Helm applies the other objects all the
+// A validator has the judge decide about the changed objects, to find those that the server refuses. Helm applies the other objects all the
 // same, which would leave old code with new settings. A deployment repeats the plan's check, because many plans may not send dry runs.
+type validator struct {
+	dryRunner
+	preview *preview
+	judge   judge.Judge
+}
 
-// newJudge returns the judge of an intent's writes.
-func (o *operation) newJudge(in *intent) judge.Judge {
-	return judge.Judge{Cluster: o.cluster, Schemas: precheck.NewSchemas(o.cluster), Deployers: o.deployers, RolledBack: o.unit.Mode.RolledBack,
-		MadeUp: in.values.madeUp || in.patches.madeUp, ClientSide: !in.writer.serverSide, Pending: o.unit.Upstream.Pending,
-		Deployed: maps.Keys(in.writer.deployed), Planning: o.planning, Guessed: len(o.unit.Guessed) > 0, KubeContext: o.spec.Cluster.KubeContext,
-		Reapply: o.unit.Remedy(remedy.Reapply), Explain: explainRefusal, Warn: o.out.Warn}
+// newValidator returns the validator of a preview that has a cluster. planning is set in a plan.
+func newValidator(p *preview, u driver.Unit, planning bool, out *transcript.Transcript) validator {
+	return validator{dryRunner: dryRunner{liveRelease: p.release, writer: p.writer}, preview: p,
+		judge: newJudge(p.release, u, p.inputs, p.writer, planning, out)}
+}
+
+// newJudge returns the judge of a writer's writes.
+func newJudge(s *liveRelease, u driver.Unit, in inputs, wr *writer, planning bool, out *transcript.Transcript) judge.Judge {
+	return judge.Judge{Cluster: s.cluster, Schemas: precheck.NewSchemas(s.cluster), Deployers: s.deployers, RolledBack: u.Mode.RolledBack,
+		MadeUp: in.values.madeUp || in.patches.madeUp, ClientSide: !wr.serverSide, Pending: u.Upstream.Pending,
+		Deployed: maps.Keys(wr.deployed), Planning: planning, Guessed: len(u.Guessed) > 0, KubeContext: s.spec.Cluster.KubeContext,
+		Reapply: u.Remedy(remedy.Reapply), Explain: explainRefusal, Warn: out.Warn}
 }
 
 // explainRefusal implements judge.Judge.Explain.
@@ -45,145 +57,150 @@ func explainRefusal(id manifest.ID, err error) *driver.Error {
 	return e
 }
 
-// validatePlan fails a plan if the server will refuse one of its objects or hooks, and notes those that were not checked.
-func (c *comparer) validatePlan(ctx context.Context) error {
-	err := cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
-		e.tried = c.tryWrite(ctx, e)
+// validatePlan fails a plan if the server will refuse one of its objects or hooks. It returns the preview with a note on each object that
+// was not checked.
+func (v validator) validatePlan(ctx context.Context) (*preview, error) {
+	effects := slices.Clone(v.preview.effects)
+	tried := make([]judge.Write, len(effects))
+	err := cluster.Each(ctx, v.preview.writes(), func(i int) error {
+		tried[i] = v.tryWrite(ctx, effects[i])
 		return nil
 	})
 	refusals := []error{err}
-	for i := range c.intent.effects {
-		e := &c.intent.effects[i]
-		if e.next != nil && e.next.hook != "" {
-			e.tried = c.tryHook(ctx, e)
+	for i, e := range effects {
+		if e.isHook() {
+			tried[i] = v.tryHook(ctx, e)
 		}
-		refusals = append(refusals, c.judge.Report(c.decide(ctx, e, e.tried), &e.Change))
+		refusals = append(refusals, v.judge.Report(v.decide(ctx, e, tried[i]), &effects[i].Change))
 	}
-	return cluster.Join(refusals)
+	return v.preview.withEffects(effects), cluster.Join(refusals)
 }
 
-// validateDeployment stops a deployment that replaces running objects if the server is certain to refuse one of its writes.
-func (c *comparer) validateDeployment(ctx context.Context) error {
-	startsFresh := c.intent.step == install && len(c.intent.running) == 0
-	if startsFresh || c.intent.step == restore {
-		return nil
+// validateDeployment stops a deployment that replaces running objects if the server is certain to refuse one of its writes. It returns
+// the preview with the writes that await the pre hooks.
+func (v validator) validateDeployment(ctx context.Context) (*preview, error) {
+	validated := *v.preview
+	startsFresh := validated.step == install && len(validated.running) == 0
+	if startsFresh || validated.step == restore {
+		return &validated, nil
 	}
 	var mu sync.Mutex
-	return cluster.Each(ctx, c.intent.writes(), func(e *effect) error {
-		w := c.tryWrite(ctx, e)
-		decision := c.decide(ctx, e, w)
-		if decision.Warning != nil && (c.rolledBack || cluster.IsPolicyDenial(w.Err)) {
-			c.out.Warn("%v", decision.Warning)
+	return &validated, cluster.Each(ctx, v.preview.writes(), func(i int) error {
+		e := v.preview.effects[i]
+		w := v.tryWrite(ctx, e)
+		decision := v.decide(ctx, e, w)
+		if decision.Warning != nil && (v.judge.RolledBack || cluster.IsPolicyDenial(w.Err)) {
+			v.judge.Warn("%v", decision.Warning)
 		}
-		if decision.Refusal == nil || !c.hookMayCure(ctx, e, w.Err) {
+		if decision.Refusal == nil || !v.hookMayCure(ctx, e, w.Err) {
 			return decision.Refusal
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		c.intent.awaitingHooks = append(c.intent.awaitingHooks, *e)
+		validated.awaitingHooks = append(validated.awaitingHooks, e)
 		return nil
 	})
 }
 
 // validateAfterHooks repeats the dry runs whose refusal a hook might have cured. It runs between the pre hooks and Helm's first write of
 // an object.
-func (c *comparer) validateAfterHooks(ctx context.Context) error {
-	return cluster.Each(ctx, c.intent.awaitingHooks, func(e effect) (err error) {
-		if e.live, err = c.cluster.Get(ctx, e.ID); err != nil {
+func (v validator) validateAfterHooks(ctx context.Context) error {
+	return cluster.Each(ctx, v.preview.awaitingHooks, func(e effect) (err error) {
+		if e.live, err = v.cluster.Get(ctx, e.ID); err != nil {
 			return err
 		}
-		if w := c.tryWrite(ctx, &e); c.decide(ctx, &e, w).Refusal != nil {
-			return fmt.Errorf("only the pre-%s hooks have run, because the server refuses %s: %w", c.intent.step, e, w.Err)
+		if w := v.tryWrite(ctx, e); v.decide(ctx, e, w).Refusal != nil {
+			return fmt.Errorf("only the pre-%s hooks have run, because the server refuses %s: %w", v.preview.step, e, w.Err)
 		}
 		return nil
 	})
 }
 
-// writes returns the effects that apply one of the release's own objects.
-func (in *intent) writes() (writes []*effect) {
-	for i, e := range in.effects {
-		if e.next != nil && e.next.hook == "" && !e.shared {
-			writes = append(writes, &in.effects[i])
+// writes returns the indexes of the effects that apply one of the release's own objects.
+func (p *preview) writes() (indexes []int) {
+	for i, e := range p.effects {
+		if e.isRegular() && !e.shared {
+			indexes = append(indexes, i)
 		}
 	}
-	return writes
+	return indexes
 }
 
 // tryWrite sends the write of an effect as a dry run, and returns it with the objection to it.
-func (c *comparer) tryWrite(ctx context.Context, e *effect) judge.Write {
-	w := c.prepare(ctx, e, e.next)
+func (v validator) tryWrite(ctx context.Context, e effect) judge.Write {
+	w := v.prepare(ctx, e, e.next)
 	var err error
-	if e.live == nil && c.judge.ClientSide {
-		err = c.cluster.ValidateNew(ctx, w.body, true)
+	if e.live == nil && v.judge.ClientSide {
+		err = v.cluster.ValidateNew(ctx, w.body, true)
 	} else {
-		_, err = c.dryRun(ctx, e, w)
+		_, err = v.dryRun(ctx, e, w)
 	}
 	tried := w.failedWith(e, err)
 	if cluster.IsDenied(err) && e.live != nil {
-		tried.Predicted = c.predict(e, w)
+		tried.Predicted = v.predict(e, w)
 	}
-	tried.Err = c.judge.Objection(ctx, tried)
+	tried.Err = v.judge.Objection(ctx, tried)
 	return tried
 }
 
 // failedWith returns the write of an effect for the judge. err is the result of its dry run.
-func (w write) failedWith(e *effect, err error) judge.Write {
+func (w write) failedWith(e effect, err error) judge.Write {
 	return judge.Write{ID: e.ID, Body: w.body, Live: e.live, Edits: slices.Concat(w.Conflicts, w.takeover.Undone), Err: err}
 }
 
 // tryHook is tryWrite for a hook. Helm reads a hook only when it runs, and the release may have added its type or changed a policy by then.
 // So a dry run counts only if it violates the rules of a built-in type. A hook that Helm may apply to a live object gets none, because
 // its manifest need not be complete.
-func (c *comparer) tryHook(ctx context.Context, e *effect) judge.Write {
+func (v validator) tryHook(ctx context.Context, e effect) judge.Write {
 	w := judge.Write{ID: e.ID, Body: e.next.Body()}
-	if c.lacksType(e.ID) && !judge.Redefines(c.intent.rawChanges(), e.ID) {
-		c.out.Warn("the hook %s was not checked, and fails unless the cluster gets its kind first", e.ID)
+	if v.lacksType(e.ID) && !judge.Redefines(v.preview.rawChanges(), e.ID) {
+		v.judge.Warn("the hook %s was not checked, and fails unless the cluster gets its kind first", e.ID)
 	}
-	if isCreated := e.RunsOnce() || e.next.HasPolicy(manifest.BeforeCreation); isCreated && !c.judge.MadeUp {
-		w.Err = c.cluster.ValidateNew(ctx, w.Body, c.judge.ClientSide)
-		w.Err = c.judge.Objection(ctx, w)
+	if isCreated := e.RunsOnce() || e.next.HasPolicy(manifest.BeforeCreation); isCreated && !v.judge.MadeUp {
+		w.Err = v.cluster.ValidateNew(ctx, w.Body, v.judge.ClientSide)
+		w.Err = v.judge.Objection(ctx, w)
 	}
 	if !cluster.IsAlwaysInvalid(w.ID, w.Err) {
-		w.Err = c.judge.Precheck(ctx, w)
+		w.Err = v.judge.Precheck(ctx, w)
 	}
 	return w
 }
 
 // decide returns the decision on the write of an effect.
-func (c *comparer) decide(ctx context.Context, e *effect, w judge.Write) judge.Decision {
+func (v validator) decide(ctx context.Context, e effect, w judge.Write) judge.Decision {
 	if w.Err == nil {
 		return judge.Decision{}
 	}
 	var changes []diff.Change
-	for _, other := range c.intent.effects {
+	for _, other := range v.preview.effects {
 		if other.shared || !meta.IsNoMatchError(w.Err) { // Helm looks up the types of all objects first, so only crds/ can add one
 			changes = append(changes, other.Change)
 		}
 	}
 	prospect := judge.Stays
-	if c.mayEnd(e, w.Err) {
+	if v.mayEnd(e, w.Err) {
 		prospect = judge.MayEnd
 	}
-	decision := c.judge.Decide(ctx, w, changes, prospect)
+	decision := v.judge.Decide(ctx, w, changes, prospect)
 	if refusal, ok := errors.AsType[*driver.Error](decision.Refusal); ok && cluster.IsMalformed(w.Err) {
-		refusal.Fix = cmp.Or(c.crdRemedy(ctx, c.intent, e.ID), refusal.Fix)
+		refusal.Fix = cmp.Or(v.preview.crdRemedy(ctx, e.ID), refusal.Fix)
 	}
 	return decision
 }
 
 // mayEnd reports whether an objection may be gone when Helm writes the object, for a reason that the judge does not know.
-func (c *comparer) mayEnd(e *effect, err error) bool {
-	if c.judge.Planning {
-		hookMayDelete := cluster.IsImmutable(err) && c.hookMayDelete()
-		awaitsValue := c.intent.hasUnknown() && len(e.next.unknown) > 0 // without a producer, such fields are only generated
-		valueMayCure := awaitsValue && cluster.IsInvalid(err) && !c.judge.FailsAnyway(err)
+func (v validator) mayEnd(e effect, err error) bool {
+	if v.judge.Planning {
+		hookMayDelete := cluster.IsImmutable(err) && v.hookMayDelete()
+		awaitsValue := v.preview.hasUnknown() && len(e.next.unknown) > 0 // without a producer, such fields are only generated
+		valueMayCure := awaitsValue && cluster.IsInvalid(err) && !v.judge.FailsAnyway(err)
 		return hookMayDelete || valueMayCure || cluster.IsNamespaceMissing(err) // another Unit may create the Namespace
 	}
-	if c.rolledBack {
+	if v.judge.RolledBack {
 		return true
 	}
 	if cluster.IsAllocated(err) { // Helm deletes a Service only after all writes, so only an update frees its port
-		return slices.ContainsFunc(c.intent.effects, func(other effect) bool {
+		return slices.ContainsFunc(v.preview.effects, func(other effect) bool {
 			return other.Is("", "Service") && other.Action == diff.Update && other.ID != e.ID
 		})
 	}
@@ -192,28 +209,28 @@ func (c *comparer) mayEnd(e *effect, err error) bool {
 }
 
 // hookMayCure reports whether a pre hook may remove the cause of a refusal, for example by deleting the object or upgrading its CRD.
-func (c *comparer) hookMayCure(ctx context.Context, e *effect, refusal error) bool {
-	if !c.intent.hasPreHook() || (cluster.IsImmutable(refusal) && !c.hookMayDelete()) {
+func (v validator) hookMayCure(ctx context.Context, e effect, refusal error) bool {
+	if !v.preview.hasPreHook() || (cluster.IsImmutable(refusal) && !v.hookMayDelete()) {
 		return false
 	}
-	return !cluster.IsAlwaysInvalid(e.ID, c.cluster.ValidateNew(ctx, c.spec.owned(e.next.Body()), c.judge.ClientSide))
+	return !cluster.IsAlwaysInvalid(e.ID, v.cluster.ValidateNew(ctx, v.spec.owned(e.next.Body()), v.judge.ClientSide))
 }
 
 // hookMayDelete reports whether a pre hook of the step may delete an object whose immutable field changes.
-func (c *comparer) hookMayDelete() bool {
+func (v validator) hookMayDelete() bool {
 	var next, deployed manifest.Objects
-	for _, hook := range c.intent.rendering.hooks {
+	for _, hook := range v.preview.rendering.hooks {
 		next = append(next, hook.Object)
 	}
-	for _, e := range c.intent.effects {
+	for _, e := range v.preview.effects {
 		if e.storedHook != nil {
 			deployed = append(deployed, e.storedHook.Object)
 		}
 	}
-	return c.judge.HookMayDelete(manifest.Phase("pre-"+c.intent.step), next, deployed)
+	return v.judge.HookMayDelete(manifest.Phase("pre-"+v.preview.step), next, deployed)
 }
 
 // hasPreHook reports whether the chart has a hook that runs before the step's writes. The settings that a rollback restores do not count.
-func (in *intent) hasPreHook() bool {
-	return slices.ContainsFunc(in.rendering.hooks, func(hook object) bool { return hook.Names(manifest.Phase("pre-" + in.step)) })
+func (p *preview) hasPreHook() bool {
+	return slices.ContainsFunc(p.rendering.hooks, func(hook object) bool { return hook.Names(manifest.Phase("pre-" + p.step)) })
 }

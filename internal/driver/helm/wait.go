@@ -11,6 +11,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
@@ -57,7 +58,7 @@ func (w observingWaiter) WaitForDelete(objects kube.ResourceList, timeout time.D
 
 func (w observingWaiter) observe(purpose rollout.Purpose, method waitMethod, objects kube.ResourceList, timeout time.Duration) error {
 	if purpose == rollout.Readiness { // Helm calls this wait once in each deployment, after its writes and whatever the strategy
-		if err := deleteMissed(w.client.ctx, w.client.liveRelease, w.client.intent); err != nil {
+		if err := w.client.deleteMissed(w.client.ctx); err != nil {
 			return err
 		}
 	}
@@ -88,28 +89,29 @@ func (w observingWaiter) call(ctx context.Context, method waitMethod, objects ku
 }
 
 // newWatcher returns the Watcher for the waits of a previewed step.
-func (o *operation) newWatcher(in *intent) *rollout.Watcher {
+func newWatcher(p *preview, u driver.Unit, out output) *rollout.Watcher {
 	var ids []manifest.ID
-	for _, obj := range in.rendering.objects {
+	for _, obj := range p.rendering.objects {
 		ids = append(ids, obj.ID)
 	}
-	return rollout.NewWatcher(o.cluster, rollout.Release{Rules: o.unit.Rollout, Objects: ids, Before: slices.Concat(in.running, in.leftovers),
-		Log:  func(line string) { o.out.Log("%s", o.secrets.redactError(line)) },
-		Warn: func(text string) { o.out.Warn("%s", o.secrets.redactError(text)) }})
+	return rollout.NewWatcher(p.release.cluster, rollout.Release{Rules: u.Rollout, Objects: ids,
+		Before: slices.Concat(p.running, p.leftovers),
+		Log:    func(line string) { out.Log("%s", out.secrets.redactError(line)) },
+		Warn:   func(text string) { out.Warn("%s", out.secrets.redactError(text)) }})
 }
 
 // awaited returns the objects without those that stay unready.
 func (w observingWaiter) awaited(objects kube.ResourceList) kube.ResourceList {
-	return objects.Filter(func(info *resource.Info) bool { return !slices.Contains(w.client.intent.unready, w.client.idOf(info)) })
+	return objects.Filter(func(info *resource.Info) bool { return !slices.Contains(w.client.preview.unready, w.client.idOf(info)) })
 }
 
 // staysUnready reports whether the object is a custom resource that is not ready, and that the step changes at most in its metadata, where
 // charts put their version. Waiting for it would fail every upgrade and every rollback.
 //
 // It must also be as in the deployed revision. Otherwise an upgrade that has broken it would succeed when it is repeated.
-func (e *effect) staysUnready() bool {
+func (e effect) staysUnready() bool {
 	isCustom := !scheme.Scheme.IsGroupRegistered(e.GVK().Group) && !e.IsCRD()
-	if !isCustom || e.next == nil || e.stored == nil || e.live == nil || e.left {
+	if !isCustom || e.next == nil || e.stored == nil || e.live == nil || e.membership == departed {
 		return false
 	}
 	isReady := rollout.HasStatus(e.live, kstatus.CurrentStatus)
@@ -117,14 +119,4 @@ func (e *effect) staysUnready() bool {
 		return false
 	}
 	return !e.ChangesContent() && !diff.Between(e.ID, e.stored.Content, e.next.Content).ChangesContent()
-}
-
-// warnAboutUnready names the objects that the step does not wait for.
-func (o *operation) warnAboutUnready(in *intent) {
-	if in.idle() {
-		return
-	}
-	for _, id := range in.unready {
-		o.out.Warn("%s is not ready; the deployment does not change it, and so does not wait for it", id)
-	}
 }

@@ -24,8 +24,8 @@ func TestWaitReadsEightWorkloadsAtOnce(t *testing.T) {
 	w := &world{t: t, Server: kubetest.New(t)}
 	w.env = []string{"KUBECONFIG=" + kubeconfigFor(t, w.Server)}
 	w.Apply("helm", workloads)
-	o := newOperation(w.driver(), unitOf(t, "", ""))
-	must(t, o.connect(t.Context(), o.driver.clusters, o.unit))
+	o, err := w.driver().connect(t.Context(), unitOf(t, "", ""), &redactor{})
+	must(t, err)
 	objects, err := o.helm.objects.Build(strings.NewReader(workloads), false)
 	must(t, err)
 

@@ -33,13 +33,6 @@ type writer struct {
 	adoptsAll bool
 	// first is set if the Unit takes the release over from another program.
 	first bool
-	// left are the objects that Helm must not see, because they belong to another release or Unit.
-	left map[manifest.Key]bool
-	// deleted are the objects that Helm has deleted in this step. They are not read again, because the same step may have deleted the Role
-	// or the webhook that the request needs.
-	deleted map[manifest.Key]bool
-	// spared are the objects that Helm must not prune, for example because they have become pre hooks of the step.
-	spared []manifest.Key
 	// clashing are the fields of other managers that the preview has found to be incompatible with each object's manifest. The write
 	// removes them; if the Unit may not do so, the step does not run.
 	clashing map[manifest.Key][]fieldpath.Path
@@ -49,35 +42,48 @@ type writer struct {
 	// dropped is true for the types that stored manifests use and the step's manifests do not. writingClient.Build tolerates that
 	// the cluster no longer serves such a type.
 	dropped map[schema.GroupVersionKind]bool
-	// next are the step's manifests.
-	next []object
 }
 
-func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, history managed.History, method applyMethod) *writer {
+// newWriter returns the writer of an intent with the objects r. It knows no clashes yet.
+func newWriter(ctx context.Context, s *liveRelease, u driver.Unit, in intent, r *rendering) *writer {
 	var declared manifest.Objects
-	for _, obj := range in.rendering.objects {
+	for _, obj := range r.objects {
 		declared = append(declared, obj.Object)
 	}
 	prunes := func(_ context.Context, live *unstructured.Unstructured) bool {
 		return s.spec.owns(live) && !kept(live, in.step)
 	}
-	return &writer{resolver: managed.NewConflictResolver(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects, spec: s.spec,
-		first:     !s.history.deployedByGitopsctr() && s.takesRelease(u),
-		adoptsAll: !s.history.deployedByGitopsctr() || managed.AdoptsAgain(ctx, u),
-		restores:  in.step == restore, left: map[manifest.Key]bool{}, deleted: map[manifest.Key]bool{}, clashing: map[manifest.Key][]fieldpath.Path{},
-		applyMethod: method, deployed: map[manifest.Key]object{}, failed: map[manifest.Key][]object{}, dropped: map[schema.GroupVersionKind]bool{}}
+	wr := &writer{resolver: managed.NewConflictResolver(s.cluster, declared, prunes, u.Mode, s.versionsOf), spec: s.spec,
+		applyMethod: s.chooseApplyMethod(in, r.objects),
+		restores:    in.step == restore,
+		first:       !s.history.deployedByGitopsctr() && s.takesRelease(u),
+		adoptsAll:   !s.history.deployedByGitopsctr() || managed.AdoptsAgain(ctx, u),
+		deployed:    map[manifest.Key]object{}, failed: map[manifest.Key][]object{}, dropped: map[schema.GroupVersionKind]bool{}}
+	for _, revision := range slices.Backward(s.history.traceable()) {
+		stored, _ := s.parser.objectsOf(revision.Manifest) // the comparison reports a damaged revision
+		for _, obj := range stored {
+			if revision == s.history.current() {
+				wr.deployed[obj.Key()] = obj
+			} else {
+				wr.failed[obj.Key()] = append(wr.failed[obj.Key()], obj)
+			}
+			hasSameType := func(next object) bool { return next.APIVersion == obj.APIVersion && next.Kind == obj.Kind }
+			wr.dropped[obj.GVK()] = !slices.ContainsFunc(r.objects, hasSameType)
+		}
+	}
+	return wr
 }
 
-// remember adds the manifests of the deployed revision, or of a failed one.
-func (wr *writer) remember(objects []object, deployed bool) {
-	for _, obj := range objects {
-		if deployed {
-			wr.deployed[obj.Key()] = obj
-		} else {
-			wr.failed[obj.Key()] = append(wr.failed[obj.Key()], obj)
+// withClashes returns a copy of the writer that removes the clashing fields of the effects.
+func (wr *writer) withClashes(effects []effect) *writer {
+	other := *wr
+	other.clashing = map[manifest.Key][]fieldpath.Path{}
+	for _, e := range effects {
+		if e.clash != nil {
+			other.clashing[e.Key()] = e.clash.Fields
 		}
-		wr.dropped[obj.GVK()] = !slices.ContainsFunc(wr.next, func(next object) bool { return next.APIVersion == obj.APIVersion && next.Kind == obj.Kind })
 	}
+	return &other
 }
 
 // A write is the request that brings a live object to its manifest.

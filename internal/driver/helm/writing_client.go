@@ -15,6 +15,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
 
 // A writingClient is the Kubernetes client that Helm's actions use. It lets a writer adapt each manifest before Helm applies it.
@@ -30,14 +31,15 @@ type writingClient struct {
 // Unit.
 func (c writingClient) Build(manifests io.Reader, validate bool) (kube.ResourceList, error) {
 	objects, err := c.Client.Build(manifests, validate)
-	objects = objects.Filter(func(info *resource.Info) bool { return !c.intent.writer.left[c.idOf(info).Key()] })
+	objects = objects.Filter(func(info *resource.Info) bool { return !slices.Contains(c.preview.left, c.idOf(info).Key()) })
 	return objects, utilerrors.FilterOut(err, c.isAboutDroppedType)
 }
 
 // isAboutDroppedType reports whether err says that the cluster lacks a type that only stored manifests use.
 func (c writingClient) isAboutDroppedType(err error) bool {
 	missing, ok := errors.AsType[*meta.NoKindMatchError](err)
-	return ok && slices.ContainsFunc(missing.SearchedVersions, func(v string) bool { return c.intent.writer.dropped[missing.GroupKind.WithVersion(v)] })
+	isDropped := func(version string) bool { return c.preview.writer.dropped[missing.GroupKind.WithVersion(version)] }
+	return ok && slices.ContainsFunc(missing.SearchedVersions, isDropped)
 }
 
 // Update prepares the write of each object that exists, and then lets Helm send them. targets are the manifests to apply. originals
@@ -47,11 +49,7 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 		return &kube.Result{}, err
 	}
 	replaced := make(kube.ResourceList, len(targets))
-	indexes := make([]int, len(targets))
-	for i := range indexes {
-		indexes[i] = i
-	}
-	err := cluster.Each(c.ctx, indexes, func(i int) (err error) {
+	err := cluster.Each(c.ctx, indexesOf(targets), func(i int) (err error) {
 		replaced[i], err = c.prepareTarget(targets[i])
 		return err
 	})
@@ -61,13 +59,14 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 	if originals, err = c.withoutMoved(originals, targets); err != nil {
 		return &kube.Result{}, err
 	}
-	originals = originals.Filter(func(info *resource.Info) bool { return !slices.Contains(c.intent.writer.spared, c.idOf(info).Key()) })
+	originals = originals.Filter(func(info *resource.Info) bool { return !slices.Contains(c.preview.spared, c.idOf(info).Key()) })
 	for _, original := range replaced {
 		if original != nil { // put it before the stored manifest, because Helm uses the first original of an object
 			originals = append(kube.ResourceList{original}, originals...)
 		}
 	}
-	return c.updateAndPrune(originals, targets, append(options, kube.ClientUpdateOptionThreeWayMergeForUnstructured(!c.intent.writer.serverSide)))
+	threeWay := kube.ClientUpdateOptionThreeWayMergeForUnstructured(!c.preview.writer.serverSide)
+	return c.updateAndPrune(originals, targets, append(options, threeWay))
 }
 
 // updateAndPrune is Helm's Update, except that it deletes obsolete ConfigMaps and Secrets last, and only if no Job needs them. Until the
@@ -101,7 +100,7 @@ func (c writingClient) prepareTarget(target *resource.Info) (original *resource.
 	if err != nil || live == nil {
 		return nil, err
 	}
-	w := c.intent.writer.prepare(c.ctx, obj.Body(), live)
+	w := c.preview.writer.prepare(c.ctx, obj.Body(), live)
 	target.Object = w.body
 	if w.original != nil {
 		copied := *target
@@ -131,5 +130,17 @@ func (c writingClient) withoutMoved(originals, targets kube.ResourceList) (kube.
 
 func (c writingClient) idOf(info *resource.Info) manifest.ID {
 	apiVersion, kind := info.Mapping.GroupVersionKind.ToAPIVersionAndKind()
-	return c.place(manifest.ID{APIVersion: apiVersion, Kind: kind, Namespace: info.Namespace, Name: info.Name})
+	return c.parser.place(manifest.ID{APIVersion: apiVersion, Kind: kind, Namespace: info.Namespace, Name: info.Name})
+}
+
+// Create is Helm's, with a plain error for a hook that meets the Job or Pod of an earlier run. Helm creates one hook at a time.
+func (c writingClient) Create(objects kube.ResourceList, options ...kube.ClientCreateOption) (*kube.Result, error) {
+	result, err := c.Client.Create(objects, options...)
+	if err == nil || len(objects) != 1 {
+		return result, err
+	}
+	if content, ok := objects[0].Object.(*unstructured.Unstructured); ok {
+		err = rollout.ExplainHookError(manifest.Object{ID: c.idOf(objects[0]), Content: content}, err)
+	}
+	return result, err
 }
