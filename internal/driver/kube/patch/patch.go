@@ -5,15 +5,24 @@
 package patch
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"regexp"
+	"slices"
+	"strings"
+	"sync"
 
 	"sigs.k8s.io/kustomize/api/builtins" //nolint:staticcheck // deprecated, but the only way to run the transformer without a build
 	"sigs.k8s.io/kustomize/api/provider"
 	"sigs.k8s.io/kustomize/api/resmap"
+	"sigs.k8s.io/kustomize/api/resource"
 	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/kio"
+	"sigs.k8s.io/kustomize/kyaml/openapi"
 	"sigs.k8s.io/kustomize/kyaml/resid"
+	kyaml "sigs.k8s.io/kustomize/kyaml/yaml"
 	"sigs.k8s.io/yaml"
 )
 
@@ -66,4 +75,180 @@ func transformerOf(text string) (resmap.Transformer, error) {
 		return nil, errors.New("it is neither a list of JSON Patch operations nor a strategic merge patch with kind and metadata.name")
 	}
 	return transformer, nil
+}
+
+// A Result is the outcome of Apply.
+type Result struct {
+	Manifests string
+	// Unmatched has the indexes of the patches that have selected no object.
+	Unmatched []int
+}
+
+// An Error is the failure of one patch. It quotes no field of an object, because that may be a secret.
+type Error struct {
+	Index  int
+	Detail string
+}
+
+func (e *Error) Error() string { return fmt.Sprintf("patch %d: %s", e.Index, e.Detail) }
+
+// loadSchema fills Kustomize's global schema of the built-in kinds. The library would do that on first use, while other goroutines read it
+// without a lock.
+var loadSchema = sync.OnceValue(openapi.Schema)
+
+// Apply applies patches in order to a stream of manifests. For selection, an object without a namespace has the given one. The objects that
+// no patch selects keep their form. Apply is safe for concurrent use.
+func Apply(patches []Patch, manifests, namespace string) (result Result, _ error) {
+	loadSchema()
+	reader := kio.ByteReader{Reader: strings.NewReader(manifests), OmitReaderAnnotations: true}
+	nodes, err := reader.Read()
+	if err != nil {
+		return result, err
+	}
+	s := &stream{namespace: namespace}
+	for _, node := range nodes {
+		r := &resource.Resource{RNode: *node}
+		s.objects = append(s.objects, &object{Resource: r, original: idOf(r, namespace)})
+	}
+	for i, p := range patches {
+		matched, err := s.apply(p)
+		if err != nil {
+			detail, _, _ := strings.Cut(err.Error(), "\n") // Kustomize appends the content of the field
+			return Result{}, &Error{Index: i, Detail: strings.TrimSuffix(detail, ": node contents:")}
+		}
+		if !matched {
+			result.Unmatched = append(result.Unmatched, i)
+		}
+	}
+	result.Manifests, err = s.encode()
+	return result, err
+}
+
+// A stream holds the objects while they are patched.
+type stream struct {
+	namespace string
+	objects   []*object
+}
+
+// apply applies one patch, and reports whether each of its parts has selected an object.
+func (s *stream) apply(p Patch) (matched bool, err error) {
+	defer func() {
+		if recover() != nil { // Kustomize panics on some malformed objects, and its message may quote them
+			err = errors.New("Kustomize cannot read one of its objects")
+		}
+	}()
+	parts, err := p.parts(s.namespace)
+	if err != nil {
+		return false, err
+	}
+	matched = true
+	for _, part := range parts {
+		transformer, err := transformerOf(part.Patch)
+		if err != nil {
+			return false, err
+		}
+		selected, err := s.selectedBy(part.Target)
+		if err != nil {
+			return false, fmt.Errorf("its target is invalid: %w", err)
+		}
+		for _, obj := range selected {
+			if err := obj.transform(transformer); err != nil {
+				return false, fmt.Errorf("it does not fit %s %s: %w", obj.original.Kind, obj.original.Name, err)
+			}
+		}
+		s.objects = slices.DeleteFunc(s.objects, (*object).IsNilOrEmpty) // after $patch: delete
+		matched = matched && len(selected) > 0
+	}
+	return matched, nil
+}
+
+// selectedBy returns the objects that a target selects. As in Kustomize, a renamed object also answers to its first name.
+func (s *stream) selectedBy(target *types.Selector) (selected []*object, _ error) {
+	patterns, err := types.NewSelectorRegex(target)
+	if err != nil {
+		return nil, err
+	}
+	matches := func(id resid.ResId) bool {
+		return patterns.MatchGvk(id.Gvk) && patterns.MatchName(id.Name) && patterns.MatchNamespace(id.EffectiveNamespace())
+	}
+	for _, obj := range s.objects {
+		isRenamedMatch := obj.isPatched && matches(idOf(obj.Resource, s.namespace))
+		if !matches(obj.original) && !isRenamedMatch {
+			continue
+		}
+		hasLabels, labelErr := obj.MatchesLabelSelector(target.LabelSelector)
+		hasAnnotations, annotationErr := obj.MatchesAnnotationSelector(target.AnnotationSelector)
+		if err := cmp.Or(labelErr, annotationErr); err != nil {
+			return nil, err
+		}
+		if hasLabels && hasAnnotations {
+			selected = append(selected, obj)
+		}
+	}
+	return selected, nil
+}
+
+// encode returns the objects as YAML. The patched ones are written as a Kustomize build does, which quotes a string such as "no".
+func (s *stream) encode() (string, error) {
+	var documents []string
+	for _, obj := range s.objects {
+		text, err := obj.encode()
+		if err != nil {
+			return "", err
+		}
+		documents = append(documents, text)
+	}
+	return strings.Join(documents, "---\n"), nil
+}
+
+// An object is one document of a stream.
+type object struct {
+	*resource.Resource
+	// original is its identity before any patch.
+	original  resid.ResId
+	isPatched bool
+}
+
+// idOf returns the identity of an object or a strategic merge patch. namespace is the default, which a cluster-scoped kind ignores.
+func idOf(r *resource.Resource, namespace string) resid.ResId {
+	return resid.NewResIdWithNamespace(r.GetGvk(), r.GetName(), cmp.Or(r.GetNamespace(), namespace))
+}
+
+// transform patches the object. Before the first patch it reads the object as Helm does, because Kustomize takes the booleans no and
+// off for strings, and refuses a repeated key.
+func (o *object) transform(transformer resmap.Transformer) error {
+	if !o.isPatched {
+		plain, err := readAsHelm(o.MustString())
+		if err != nil {
+			return err
+		}
+		o.RNode, o.isPatched = *plain, true
+	}
+	if err := transformer.Transform(factory.FromResource(o.Resource)); err != nil || o.IsNilOrEmpty() {
+		return err
+	}
+	if o.GetName() == "" { // Helm would quote the malformed metadata
+		return errors.New("the object would have no name")
+	}
+	return nil
+}
+
+func readAsHelm(text string) (*kyaml.RNode, error) {
+	data, err := yaml.YAMLToJSON([]byte(text))
+	if err != nil { // it may quote the object
+		return nil, errors.New("its manifest is not valid YAML")
+	}
+	if data, err = yaml.JSONToYAML(data); err != nil {
+		return nil, err
+	}
+	return kyaml.Parse(string(data))
+}
+
+func (o *object) encode() (string, error) {
+	if !o.isPatched {
+		return o.RNode.String()
+	}
+	o.RemoveBuildAnnotations()
+	data, err := o.AsYAML()
+	return string(data), err
 }
