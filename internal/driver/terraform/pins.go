@@ -10,10 +10,10 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/pins"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/planerrors"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/versionpins"
 )
 
 // installPins prepares the working directory for the session's first init. extra holds Terragrunt's arguments for init. After an error, it
@@ -28,7 +28,7 @@ func (s *session) installPins(ctx context.Context, extra []string) (output strin
 			return "", err
 		}
 	}
-	installer := pins.NewInstaller(wanted, s.download)
+	installer := versionpins.NewInstaller(wanted, s.download)
 	if installer.PinsModules() {
 		if err := s.cli.detectEarlyVariables(ctx, s.driver.tools); err != nil {
 			return "", err
@@ -47,8 +47,8 @@ func (s *session) installPins(ctx context.Context, extra []string) (output strin
 	return "", nil
 }
 
-func (c *cli) workdir() pins.Workdir {
-	return pins.Workdir{Dir: c.dir, DataDir: c.dataDir(), Env: c.env, Tofu: c.tool.Product == tools.OpenTofu, Mask: c.options.Mask,
+func (c *cli) workdir() versionpins.Workdir {
+	return versionpins.Workdir{Dir: c.dir, DataDir: c.dataDir(), Env: c.env, Tofu: c.tool.Product == tools.OpenTofu, Mask: c.options.Mask,
 		Note: c.note}
 }
 
@@ -66,7 +66,7 @@ func (s *session) reportRemoteRun() error {
 	if s.resolved == nil || len(s.resolved.Older) == 0 { // Terragrunt skips init in a directory that is initialized
 		return nil
 	}
-	return s.submitVersions(pins.AfterRemoteRun(*s.resolved))
+	return s.submitVersions(versionpins.AfterRemoteRun(*s.resolved))
 }
 
 func (s *session) submitVersions(r driver.Resolved) error {
@@ -89,7 +89,7 @@ func (s *session) markRejection(err error) error {
 	return fmt.Errorf("%w: %w", driver.ErrProvidersRejected, err)
 }
 
-// A moduleGetter implements pins.Tool.
+// A moduleGetter implements versionpins.Tool.
 type moduleGetter struct {
 	cli *cli
 	// flags pass the variables to get.

@@ -9,11 +9,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/pins"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/versionpins"
 )
 
 const (
@@ -42,7 +42,7 @@ type session struct {
 	// download is set if the root module of a Terragrunt unit is remote.
 	download *tgrun.Download
 	// pins is set by the first init, and resolved is the last report of the installed versions, or nil.
-	pins     *pins.Installer
+	pins     *versionpins.Installer
 	resolved *driver.Resolved
 	// pin is the tool that the Unit, the run or a version file asks for.
 	pin tools.Pin

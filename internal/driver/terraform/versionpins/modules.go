@@ -1,4 +1,4 @@
-package pins
+package versionpins
 
 import (
 	"cmp"

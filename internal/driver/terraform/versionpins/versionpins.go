@@ -1,9 +1,9 @@
-// Package pins installs the pinned versions of modules and providers in a working directory, and reports the versions that init has
+// Package versionpins installs the pinned versions of modules and providers in a working directory, and reports the versions that init has
 // installed. The controller chooses the pins.
 //
 // Terraform has no lock file for modules, but init keeps an installed module if it has the source of its call and meets its constraint. So
 // the tool first downloads the newest modules, and those that differ from their pins are exchanged. Providers are added to the lock file.
-package pins
+package versionpins
 
 import (
 	"cmp"
