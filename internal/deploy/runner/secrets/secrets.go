@@ -52,12 +52,8 @@ func NewGuard(c Config) *Guard {
 		passwords: passwordsIn(c.Job)}
 }
 
-// Nested returns a new Guard for a plan inside another plan. It shares the Mask, but has neither InstallSops nor Directory.
-func (g *Guard) Nested() *Guard {
-	c := g.Config
-	c.InstallSops, c.Directory = nil, ""
-	return NewGuard(c)
-}
+// Nested returns a new Guard for a plan inside another plan. It shares the Mask.
+func (g *Guard) Nested() *Guard { return NewGuard(g.Config) }
 
 // A secret is one value that must not be recorded.
 type secret struct {

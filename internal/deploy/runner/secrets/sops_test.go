@@ -71,3 +71,23 @@ func TestFromSopsNeedsAFileThatTheJobCanDecrypt(t *testing.T) {
 		})
 	}
 }
+
+// The plan of a pull request also plans the producers in other environments.
+func TestNestedPlanDecryptsAsTheOuterOneDoes(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	installed := filepath.Join(t.TempDir(), "sops")
+	gittest.Program(t, installed, "#!"+hosttest.Tool(t, "sh")+"\nprintf \"$SOPS_AGE_KEY_FILE\"\n")
+	gittest.Write(t, filepath.Join(dir, "secret"), `{"data": "ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]", "sops": {}}`)
+	outer := NewGuard(Config{Job: []string{"PATH=" + dir, "SOPS_AGE_KEY_FILE=key.txt"}, Mask: driver.NewMasker(), Directory: "/job",
+		InstallSops: func(context.Context) (string, error) { return installed, nil }})
+	u := driver.Unit{Kind: "Command", TempDir: dir, Spec: decode(t, "{source: {path: .}, secretEnv: {TOKEN: {fromSops: {file: secret}}}}")}
+	u.Checkout.Dir = dir
+
+	if _, err := outer.Nested().Resolve(t.Context(), &u, nil, required); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := driver.Lookup(u.Env, "TOKEN"); got != "/job/key.txt" {
+		t.Errorf("want the key file /job/key.txt, got %q", got)
+	}
+}
