@@ -67,7 +67,10 @@ test_newest() {
     need_newest "$1"
     need_newest terragrunt
     if is_nightly; then
-        bash hack/test.sh --all -tags light ./internal/driver/terraform/... ./test/scripts
+        local status=0
+        bash hack/test.sh --all -tags light ./internal/driver/terraform/... || status=$?
+        GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./test/scripts || status=$?
+        return "$status"
     else
         bash hack/test.sh --all -tags light ./test/scripts -subjects drift,terraform,terragrunt
     fi

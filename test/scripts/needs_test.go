@@ -32,7 +32,7 @@ func testOf(ts *testscript.TestScript) testing.TB {
 	return t
 }
 
-// cmdFull marks a long script that tests no guard.
+// cmdFull marks a long script that is not the only test of any guard.
 func cmdFull(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 0 {
 		ts.Fatalf("usage: full")
