@@ -17,17 +17,19 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // TestApplicationContract takes an application of many kinds from each previous tool through adoption, a change, a repair, a
-// rollback and deletion.
+// rollback and deletion. The level long has each kind once after a client-side apply, and once after a server-side apply.
 func TestApplicationContract(t *testing.T) {
+	deck := []migration{{byKubectl, manifestsKind}, {byFlux, manifestsKind}, {byHelm, releaseKind}, {byFluxHelm4, releaseKind}}
 	var migrations []migration
 	for _, tool := range []previousTool{byKubectl, byHelm, byArgoCD, byFlux, byFluxHelm3, byFluxHelm4} {
 		migrations = append(migrations, migration{tool, manifestsKind}, migration{tool, releaseKind})
 	}
-	forEachMigration(t, migrations, func(s *subject, tool previousTool) {
+	forEachMigration(t, hosttest.Sized(t, deck, deck, migrations), func(s *subject, tool previousTool) {
 		s.setPolicy("adoption: allow, destroy: allow")
 		app := newApplication(s)
 		s.deployWith(tool, app.first)

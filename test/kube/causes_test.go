@@ -61,7 +61,7 @@ func TestOutdatedDefinitionIsNamed(t *testing.T) {
 
 func TestWorkloadThatWasNotReadyBefore(t *testing.T) {
 	const before, rollback = "Deployment NS/web was not ready before", "gitopsctr rollback"
-	forEachKind(t, func(t *testing.T, s *subject) {
+	forEachDriver(t, func(t *testing.T, s *subject) {
 		forge := forgetest.New(t)
 		// failingJob runs the Action on the worktree, and returns its summary.
 		failingJob := func(event string) string {

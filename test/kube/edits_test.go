@@ -55,7 +55,7 @@ func TestDriftInAtomicAndEmptyValues(t *testing.T) {
 }
 
 func TestEditsThatGitHasAdopted(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		s.deploy(web("one", "replicas: 2", "") + policy("shop"))
 		s.scale("kubectl", 5)
 		s.tool("kubectl", "", "set", "env", "deployment/web", "DEBUG=on", "--namespace", s.namespace)

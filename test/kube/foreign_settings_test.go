@@ -1,9 +1,14 @@
 package kube
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+)
 
 // The Units of dev share their charts with an environment whose values files change.
 func TestValuesOfAnotherEnvironmentRunNothing(t *testing.T) {
+	hosttest.Full(t)
 	r := newRepository(t)
 	const environment = "apiVersion: gitopsctr.io/v1\nkind: Environment\n"
 	r.write("deployment/environments/dev/environment.yaml", environment+"metadata: {name: dev}\nspec: {policy: {equalInputs: carry}}\n")

@@ -4,10 +4,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 func TestForgottenEditsAreNamed(t *testing.T) {
-	forEachKind(t, func(t *testing.T, s *subject) {
+	forEachDriver(t, func(t *testing.T, s *subject) {
 		const stays = "its pods keep the old version"
 		s.deploy(web("one", "", ""))
 		reader := s.asReader()
@@ -34,7 +36,7 @@ func TestForgottenEditsAreNamed(t *testing.T) {
 }
 
 func TestReleaseToAPausedDeployment(t *testing.T) {
-	forEachKind(t, func(t *testing.T, s *subject) {
+	forEachDriver(t, func(t *testing.T, s *subject) {
 		refused := func(tag string) string {
 			s.shell("kubectl -n NS rollout pause deployment/web")
 			s.set(web(tag, "", ""), noWait)
@@ -65,6 +67,7 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 }
 
 func TestFailedJobOfAChartRunsAgain(t *testing.T) {
+	hosttest.Full(t)
 	s := &subject{repository: newRepository(t), kind: releaseKind}
 	s.runNode()
 	s.deploy(job("migrate", "broken", "", ""))

@@ -14,11 +14,13 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // TestOverlaysFromInit deploys, promotes and deletes the Units that init writes for Kustomize overlays and for plain manifests.
 func TestOverlaysFromInit(t *testing.T) {
+	hosttest.Full(t)
 	r := &repository{cluster: newCluster(t), dir: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t)}
 	r.write("web/Dockerfile", "FROM scratch\n")
 	r.write("k8s/base/web.yaml", web("old", "replicas: 0", ""))

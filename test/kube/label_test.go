@@ -3,9 +3,12 @@ package kube
 import (
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 func TestDigestInALabelNamesItsRemedy(t *testing.T) {
+	hosttest.Full(t)
 	t.Parallel()
 	const remedy = `| splitList "@" | first`
 	tag := "web@sha256:" + strings.Repeat("a", 64)

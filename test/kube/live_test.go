@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // The scenarios of this file change the cluster behind a Unit's back, and expect the same from both kinds.
@@ -32,6 +34,19 @@ func forEachKind(t *testing.T, scenario func(*testing.T, *subject)) {
 	t.Parallel()
 	for _, kind := range []string{manifestsKind, releaseKind, helm3Kind} {
 		t.Run(kind, func(t *testing.T) { scenario(t, &subject{repository: newRepository(t), kind: kind}) })
+	}
+}
+
+// forEachDriver is forEachKind for a scenario that does not depend on Helm's apply method. Only the level full repeats it for Helm 3.
+func forEachDriver(t *testing.T, scenario func(*testing.T, *subject)) {
+	t.Parallel()
+	for _, kind := range []string{manifestsKind, releaseKind, helm3Kind} {
+		t.Run(kind, func(t *testing.T) {
+			if kind == helm3Kind {
+				hosttest.Full(t)
+			}
+			scenario(t, &subject{repository: newRepository(t), kind: kind})
+		})
 	}
 }
 
@@ -201,7 +216,7 @@ func TestTakeoverLeavesNoEarlierField(t *testing.T) {
 }
 
 func TestReadOnlyDriftCheck(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		s.allowAdoptions()
 		s.deploy(autoscaler + web("one", "replicas: 2", "resources: {limits: {cpu: 0.5}}, ports: [{containerPort: 80}], args: [a]") +
 			bare("Secret", "name: keys") + "stringData: {key: x}\n" +

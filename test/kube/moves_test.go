@@ -65,7 +65,7 @@ func TestMovedObjectsStay(t *testing.T) {
 
 // Both Units are rolled back to before the move, in either order.
 func TestRollbackOfAMove(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		app, data := configMap("app", ""), configMap("data", "x: one")
 		s.setDB("")
 		s.deploy(app + data)
@@ -137,7 +137,7 @@ func TestMoveToAUnitThatCannotBeRendered(t *testing.T) {
 }
 
 func TestManifestsLeaveAdoptedObjects(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		app, old, data := configMap("app", ""), configMap("old", ""), configMap("data", "x: one")
 		s.plain("old", old+data, direct)
 		s.deploy(app)
@@ -174,7 +174,7 @@ func (r *repository) adopter(manifests, fields string) {
 }
 
 func TestMoveToAReleaseInOneCommit(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		app, data := configMap("app", ""), configMap("data", "x: one")
 		s.deploy(app + data + configMap("obsolete", ""))
 		uid := s.uids(configMaps)["data"]
@@ -189,7 +189,7 @@ func TestMoveToAReleaseInOneCommit(t *testing.T) {
 
 // The adopter's desired document is still the old one when the object leaves its Unit.
 func TestMoveToAReleaseThatWaitsForAValue(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		app, data := configMap("app", ""), configMap("data", "x: one")
 		s.tagProducer("one")
 		s.adopter(tagged("db"), "values: {"+builtTag+"}")
@@ -263,7 +263,7 @@ func TestMoveFromAReleaseToManifestsThatWaitOrAreExternal(t *testing.T) {
 
 // The two Units run at the same time, so app may find only the autoscaler that db is about to delete.
 func TestAutoscalerThatAnotherUnitRenames(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		s.setDB(autoscaler)
 		s.deploy(web("one", "replicas: 2", ""))
 		s.scale("kube-controller-manager", 8)
@@ -275,7 +275,7 @@ func TestAutoscalerThatAnotherUnitRenames(t *testing.T) {
 }
 
 func TestBlockedDeletionOfAnAutoscalerKeepsTheReplicas(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		s.setDB(autoscaler)
 		s.deploy(web("one", "replicas: 1", ""))
 		s.scale("kube-controller-manager", 12)
@@ -289,7 +289,7 @@ func TestBlockedDeletionOfAnAutoscalerKeepsTheReplicas(t *testing.T) {
 }
 
 func TestAccountThatIsRemovedInAMove(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		s.deploy(configMap("app", "") + webAs("one", "serviceAccountName: shop"))
 		s.setDB(web("one", "replicas: 0", ""))
 		s.set(configMap("app", ""), noWait)
@@ -300,7 +300,7 @@ func TestAccountThatIsRemovedInAMove(t *testing.T) {
 
 // The new Unit has added a field by the time that the old Unit compares its move with the reviewed plan.
 func TestReviewOfAMoveAfterTheNewUnitHasRun(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		s.deploy(configMap("app", "") + configMap("data", "x: one"))
 		s.set(configMap("app", ""), noWait)
 		s.setDB(configMap("data", "x: one, added: two"))

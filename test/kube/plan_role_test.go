@@ -8,6 +8,8 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // usualObjects are the objects of a typical application. It has no namespaces, so that it serves several environments.
@@ -104,6 +106,7 @@ func (l *lockedDown) wantLive(out string, parts ...string) {
 }
 
 func TestPlanJobsPassWithTheRolesOfTheManual(t *testing.T) {
+	hosttest.Full(t)
 	forEachLockedDown(t, func(l *lockedDown) {
 		for _, operatorsKind := range []string{"validatingwebhookconfigurations", "apiservices"} {
 			l.planner.tool("kubectl", "", "get", operatorsKind)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -40,6 +41,7 @@ func TestReleaseIsPromotedThroughAGate(t *testing.T) {
 }
 
 func TestReleasesOfStacks(t *testing.T) {
+	hosttest.Full(t)
 	r := newRepository(t)
 	r.shopChart(configMap("'{{ .Release.Name }}'", "x: '"+tagValue+"'"))
 	r.write("deployment/stack-templates/tenant.yaml", `apiVersion: gitopsctr.io/v1

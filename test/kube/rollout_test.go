@@ -55,7 +55,7 @@ func failureOf(log string) string {
 }
 
 func TestFailedRolloutShowsItsCause(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		s.ownProcess = true
 		s.failPods()
 		s.deploy(web("old", "", ""))
@@ -111,7 +111,7 @@ func TestUnfinishedHookIsNamed(t *testing.T) {
 
 func TestOldPodThatBlocksAStatefulSetIsNamed(t *testing.T) {
 	statefulSet := func(tag string) string { return strings.Replace(web(tag, "", ""), "Deployment", "StatefulSet", 1) }
-	forEachKind(t, func(t *testing.T, s *subject) {
+	forEachDriver(t, func(t *testing.T, s *subject) {
 		const remedy = "kubectl delete pod --namespace NS web-0"
 		s.runNode()
 		s.deploy(statefulSet("broken"))

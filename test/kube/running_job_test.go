@@ -11,7 +11,7 @@ func report(version string) string {
 }
 
 func TestUnfinishedJobKeepsItsSettings(t *testing.T) {
-	forEachKind(t, func(_ *testing.T, s *subject) {
+	forEachDriver(t, func(_ *testing.T, s *subject) {
 		s.allowDeletions()
 		s.grantPlanRoles("NS")
 		file, planner, deployer := s.planFile(), s.asGroup("NS-plan"), s.asDeployer()
