@@ -20,6 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 var (
@@ -35,6 +36,7 @@ func TestMain(m *testing.M) {
 		os.Exit(code)
 	}
 	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") {
+		gittest.InstallShortcut()
 		hosttest.RunUnitsConcurrently()
 		os.Exit(app.Run())
 	}
@@ -47,7 +49,7 @@ func TestCheckPredictsTheMerge(t *testing.T) {
 	if path, err := exec.LookPath("terraform"); err == nil { // the test setup installs only OpenTofu
 		tools = append(tools, path)
 	}
-	for i := range cmp.Or(*seeds, hosttest.Sized[uint64](t, 0, 8, 24)) {
+	for i := range cmp.Or(*seeds, hosttest.Sized[uint64](t, 0, 4, 24)) { // four seeds have each way, each layout and each tool
 		seed := *firstSeed + i
 		s := setupOf(seed, tools)
 		t.Run(fmt.Sprintf("%d-%s-%s-%s", seed, s.layout, s.way, filepath.Base(s.tool)), func(t *testing.T) {
