@@ -27,8 +27,12 @@ step_releases() {
     bash hack/with-cluster.sh bash hack/test.sh --all ./test/releases -run TestCluster
 }
 
-# The property tests, with all their fixed seeds.
-step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/engine/... ./test/{checkouts,model,questions,stages}; }
+# The property tests, with all their fixed seeds. A package that has more tests at the level full needs a step here.
+step_model() {
+    use_memory_for_temporary_files
+    GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/{deploy/runner,engine,notify,report/markdown}/... \
+        ./test/{checkouts,differential,model,moves,questions,stages}
+}
 
 step_model-seeds() {
     use_memory_for_temporary_files
