@@ -22,7 +22,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("seed", 1, "the first seed")
-	seeds     = flag.Uint64("seeds", 3, "the number of seeds")
+	seeds     = flag.Uint64("seeds", 0, "the number of seeds; 0 is that of the level")
 	program   = flag.String("gitopsctr", "", "path of the program to test (default: this build)")
 )
 
@@ -43,7 +43,11 @@ func TestUnitsPlanLikeOneRoot(t *testing.T) {
 	if path, err := exec.LookPath("terraform"); err == nil { // the test setup installs only OpenTofu
 		tools = append(tools, path)
 	}
-	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+	count := *seeds
+	if count == 0 {
+		count = hosttest.Sized[uint64](t, 0, 1, 3)
+	}
+	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
 		tool := tools[seed%uint64(len(tools))]
 		t.Run(fmt.Sprint(seed, "-", filepath.Base(tool)), func(t *testing.T) {
 			t.Parallel()

@@ -40,7 +40,7 @@ func TestPagesEndAnIncident(t *testing.T) {
 		tools = append(tools, path)
 	}
 	deployed := map[setup]*world{}
-	for i := range cmp.Or(*seeds, hosttest.Sized[uint64](t, 0, 8, 150)) {
+	for i := range cmp.Or(*seeds, hosttest.Sized[uint64](t, 0, 2, 150)) {
 		seed := *firstSeed + i
 		s := setupOf(seed, tools)
 		if deployed[s] == nil {

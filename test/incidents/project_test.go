@@ -23,10 +23,7 @@ type setup struct {
 
 func setupOf(seed uint64, tools []string) setup {
 	s := []setup{{stateOf: "db"}, {destroy: "approve", stateOf: "net"}, {stateOf: "net"}, {destroy: "data", stateOf: "db"}}[seed%4]
-	s.tool = tools[0]
-	if seed > 8 { // the gate pays for fewer first deployments
-		s.tool = tools[seed/4%uint64(len(tools))]
-	}
+	s.tool = tools[seed/4%uint64(len(tools))]
 	return s
 }
 

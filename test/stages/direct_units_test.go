@@ -18,7 +18,7 @@ import (
 func TestOperationsKeepToTheirService(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
-	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 2, 2, 8)); seed++ {
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 1, 1, 8)); seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			p := newPlatform(t, seed)

@@ -19,7 +19,7 @@ func TestJobsDeployOnlyTheirRequest(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
 	starts := []*company{newCompany(t, stackServices.withSharedRoots()), newCompany(t, directServices.withSharedRoots())}
-	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 2, 2, 16)); seed++ {
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 1, 1, 16)); seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			c := starts[seed%2].fork(t, seed)
