@@ -18,10 +18,9 @@ import (
 func TestContention(t *testing.T) {
 	hosttest.Long(t)
 	hosttest.AnyBuild(t)
-	const processes = 8
-	count := 16
+	processes, count := 4, 16
 	if isFull(t) {
-		count = 200
+		processes, count = 8, 200
 	}
 	units := map[string]string{}
 	for i := range count {
