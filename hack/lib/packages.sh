@@ -18,9 +18,14 @@ light_packages() {
     go list -e -find -tags light ./... | grep -Ev -e "$heavy_packages" -e "$separate_suites"
 }
 
-# other_light_packages: prints those that README's command leaves out.
+# scenario_packages: prints those that hack/suites/scenarios.sh links into one program.
+scenario_packages() {
+    light_packages | grep '/internal/.*/scenarios$'
+}
+
+# other_light_packages: prints those that README's command and that script leave out.
 other_light_packages() {
-    light_packages | grep -vxFf <(readme_packages)
+    light_packages | grep -vxFf <(readme_packages; scenario_packages)
 }
 
 # complete_packages: prints the packages that need the complete build, for all of their tests or for some.

@@ -17,10 +17,12 @@ step_test() {
 
 # The other packages and suites that need only the light build.
 step_suites() {
-    local packages
+    local packages status=0
     mapfile -t packages < <(other_light_packages)
     use_memory_for_temporary_files
-    GITOPSCTR_TESTS=long bash hack/test.sh --all -tags light "${packages[@]}"
+    GITOPSCTR_TESTS=long bash hack/test.sh --all -tags light "${packages[@]}" || status=$?
+    GITOPSCTR_TESTS=long bash hack/suites/scenarios.sh || status=$?
+    return "$status"
 }
 
 # The tests that need the complete build, a Docker daemon or a cluster.

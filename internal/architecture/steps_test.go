@@ -44,11 +44,15 @@ func TestEveryPackageBelongsToAStep(t *testing.T) {
 	var listed []string
 	for list, script := range map[string]string{
 		"readme_packages": "hack/test.sh", "other_light_packages": "hack/lib/steps.sh", "complete_packages": "hack/lib/steps.sh",
+		"scenario_packages": "hack/suites/scenarios.sh",
 	} {
 		if !strings.Contains(readScript(t, script), "("+list+")") {
 			t.Errorf("%s does not use %s", script, list)
 		}
 		listed = append(listed, printedBy(t, "packages.sh", list)...)
+	}
+	if !strings.Contains(readScript(t, "hack/lib/steps.sh"), "bash hack/suites/scenarios.sh") {
+		t.Error("no step runs hack/suites/scenarios.sh")
 	}
 	const withTests = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}"
 	for _, importPath := range goList(t, "-tags", "buildkit,e2e,gitea", "-e", "-find", "-f", withTests, "./...") {
