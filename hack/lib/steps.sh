@@ -44,11 +44,15 @@ step_forge() { bash hack/suites/gitea.sh -v; }
 
 # The quick tests of the packages in which goroutines share state. The detector compiles all dependencies again, so the drivers that
 # import the Kubernetes, Helm or BuildKit libraries get it only in the step race-all. The tests of the runner's other packages
-# start no goroutine; those of the engine run that code concurrently.
+# start no goroutine; a converge runs that code concurrently. The level full adds the engine's other tests and those of the Action.
 step_race() {
+    local packages=(./internal/base/parallel ./internal/deploy/runner{,/checkout} ./internal/driver ./internal/driver/terraform/schemacache
+        ./internal/forge ./internal/git/transport ./internal/project/{authored,source} ./internal/report ./internal/state/observed)
     use_memory_for_temporary_files
-    GITOPSCTR_TESTS='' bash hack/test.sh --race \
-        ./internal/base/parallel ./internal/cmd/action ./internal/deploy/runner{,/checkout} ./internal/driver \
-        ./internal/driver/terraform/schemacache ./internal/engine ./internal/forge ./internal/git/transport \
-        ./internal/project/{authored,source} ./internal/report ./internal/state/observed
+    if [ "$GITOPSCTR_TESTS" = full ]; then
+        GITOPSCTR_TESTS='' bash hack/test.sh --race "${packages[@]}" ./internal/cmd/action ./internal/engine
+        return
+    fi
+    GITOPSCTR_TESTS='' bash hack/test.sh --race "${packages[@]}"
+    GITOPSCTR_TESTS='' bash hack/test.sh --race ./internal/engine -run Converge
 }
