@@ -232,8 +232,9 @@ func TestPromotionTargetAndItsHotfixes(t *testing.T) {
 	e.Do("push; checkout main; ! " + hotfix + "; " + quiet + "; " + hotfix + " --approve ${code}")
 	e.expect("prod/app", first, before)
 
+	// main lacks the hotfix, so only a promotion that names the service replaces it.
 	e.write(second, nil)
-	e.Do("deploy dev; " + promote + "; prints " + movesAgain)
+	e.Do("deploy dev; ! " + promote + "; prints would lose commits; " + promote + " --service app; prints " + movesAgain)
 	e.expect("prod/app", second, before)
 }
 
