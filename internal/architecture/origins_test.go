@@ -12,9 +12,9 @@ import (
 // TestOnlyOriginReadsPromotionRecords keeps the paths and decoders of those records out of the other packages.
 func TestOnlyOriginReadsPromotionRecords(t *testing.T) {
 	t.Parallel()
-	access := regexp.MustCompile(`\b(promoted\.(Path|PlanPath|Decode)|resource\.PromotionStem)\b`)
+	access := regexp.MustCompile(`\b(promotionrecord\.(Path|PlanPath|Decode)|resource\.PromotionStem)\b`)
 	allowed := []string{
-		"state/origin/records.go",
+		"state/origin/promotions.go", "state/origin/records.go",
 		// These write the records.
 		"deploy/builder/promoted_units.go", "engine/apply/purpose.go", "engine/promote/promotion.go", "engine/rollback/promoted.go",
 		// These list, validate or keep every file of a branch, and interpret no promotion.
