@@ -46,7 +46,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 	slices.SortFunc(run.Units, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })
 	res.explainDeliveries(ctx, run)
 	if !failed {
-		run.Result = res.verdictOn(units)
+		run.Result = res.verdictOn(run.Units)
 	}
 	return nil
 }

@@ -36,3 +36,23 @@ func TestOutputCountsTheResourcesOfATeardown(t *testing.T) {
 		})
 	}
 }
+
+// The report lists the Units by name, and the result must depend neither on that order nor on the Units that are gone.
+func TestTeardownHidesNoUnfinishedUnit(t *testing.T) {
+	t.Setenv("PATH", "")
+	for _, deleted := range []string{"api", "web"} {
+		for trouble, want := range map[string]string{"break": "failed", "lock": "waiting"} {
+			t.Run(deleted+", "+trouble, func(t *testing.T) {
+				t.Parallel()
+				w := enginetest.New(t)
+				w.Do("unit dev/db; unit dev/unselected; unit dev/" + deleted + "; deploy dev; delete unit " + deleted + " -e dev --yes")
+				w.Do("remove dev/" + deleted + "; " + trouble + " dev/db; release db v2; push")
+				w.Job("environment=dev", "operation=converge", "units=db,"+deleted)
+				w.Do("live dev/" + deleted + " none; live dev/db v1")
+				if got := w.JobOutput("result"); got != want {
+					t.Errorf("want the result %s, got %s", want, got)
+				}
+			})
+		}
+	}
+}
