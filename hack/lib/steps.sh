@@ -47,7 +47,7 @@ step_forge() { bash hack/suites/gitea.sh -v; }
 # start no goroutine; a converge runs that code concurrently. The level full adds the engine's other tests and those of the Action.
 step_race() {
     local packages=(./internal/base/parallel ./internal/deploy/runner{,/checkout} ./internal/driver ./internal/driver/terraform/schemacache
-        ./internal/forge ./internal/git/transport ./internal/project/{authored,source} ./internal/report ./internal/state/observed)
+        ./internal/forge ./internal/git/{push,transport} ./internal/project/{authored,source} ./internal/report ./internal/state/observed)
     use_memory_for_temporary_files
     if [ "$GITOPSCTR_TESTS" = full ]; then
         GITOPSCTR_TESTS='' bash hack/test.sh --race "${packages[@]}" ./internal/cmd/action ./internal/engine
