@@ -131,7 +131,7 @@ func modesOf(files []File) map[string]fs.FileMode {
 	return modes
 }
 
-// existingFiles returns those of the paths that exist in dir.
+// existingFiles returns those of the paths that are files or submodules in dir.
 func existingFiles(dir *os.Root, paths []string) ([]File, error) {
 	files := make([]File, 0, len(paths))
 	realDirs := map[string]bool{".": true}
@@ -147,7 +147,8 @@ func existingFiles(dir *os.Root, paths []string) ([]File, error) {
 		}
 		files = append(files, File{Path: p, Mode: trackedMode(info.Mode())})
 	}
-	return files, nil
+	// The index still lists a file that a directory has replaced. Unlike a submodule, that directory has listed files below it.
+	return slices.DeleteFunc(files, func(f File) bool { return realDirs[f.Path] }), nil
 }
 
 // trackedMode reduces a file mode to the part that Git records.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/go-git/go-billy/v5/osfs"
+	"github.com/go-git/go-git/v5/plumbing/filemode"
 	"github.com/go-git/go-git/v5/plumbing/format/gitignore"
 	"github.com/go-git/go-git/v5/plumbing/format/index"
 )
@@ -22,8 +23,12 @@ func (c *Clone) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	var paths []string
+	submodules := map[string]bool{}
 	for _, e := range tracked.Entries {
 		paths = append(paths, e.Name)
+		if e.Mode == filemode.Submodule {
+			submodules[e.Name] = true
+		}
 	}
 	ignore, err := c.ignoreRules()
 	if err != nil {
@@ -47,6 +52,8 @@ func (c *Clone) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 				return fs.SkipDir
 			}
 			return nil
+		case d.IsDir() && submodules[relative]:
+			return fs.SkipDir
 		case d.IsDir():
 			if _, err := os.Lstat(filepath.Join(p, ".git")); err == nil {
 				return fs.SkipDir // a nested repository

@@ -25,9 +25,12 @@ func messyClone(t *testing.T) (dir string, want map[string]fs.FileMode) {
 	gittest.Write(t, filepath.Join(dir, "deleted"), "")
 	gittest.Write(t, filepath.Join(dir, "tracked.log"), "t")
 	gittest.Write(t, filepath.Join(dir, "gone/below"), "")
+	gittest.Write(t, filepath.Join(dir, "split"), "")
 	gittest.Run(t, dir, "add", "--force", "--all")
+	gittest.Run(t, dir, "update-index", "--add", "--cacheinfo", "160000,1111111111111111111111111111111111111111,submodule")
 	gittest.Run(t, dir, "commit", "--quiet", "--message=more")
-	for _, p := range []string{"deleted", "gone"} {
+	gittest.Write(t, filepath.Join(dir, "submodule/stray"), "")
+	for _, p := range []string{"deleted", "gone", "split"} {
 		if err := os.RemoveAll(filepath.Join(dir, p)); err != nil {
 			t.Fatal(err)
 		}
@@ -43,6 +46,8 @@ func messyClone(t *testing.T) (dir string, want map[string]fs.FileMode) {
 	gittest.Write(t, filepath.Join(dir, "build/out"), "")
 	gittest.Write(t, filepath.Join(dir, "new/ü\"x"), "new")
 	gittest.Write(t, filepath.Join(dir, "run.sh"), "")
+	gittest.Write(t, filepath.Join(dir, "split.txt"), "") // sorts between the replaced file and the directory's content
+	gittest.Write(t, filepath.Join(dir, "split/deep/part"), "")
 	gittest.Write(t, filepath.Join(dir, "n"), "changed\n")
 	if err := os.Chmod(filepath.Join(dir, "run.sh"), 0o755); err != nil {
 		t.Fatal(err)
@@ -52,7 +57,7 @@ func messyClone(t *testing.T) (dir string, want map[string]fs.FileMode) {
 	link := fs.ModeSymlink | 0o777
 	return dir, map[string]fs.FileMode{
 		".gitignore": 0o644, "dir/stable": 0o644, "gone": link, "inner": link, "link": link, "n": 0o644,
-		"new/ü\"x": 0o644, "run.sh": 0o755, "tracked.log": 0o644,
+		"new/ü\"x": 0o644, "run.sh": 0o755, "split.txt": 0o644, "split/deep/part": 0o644, "submodule": fs.ModeIrregular, "tracked.log": 0o644,
 	}
 }
 
@@ -76,6 +81,9 @@ func checkWorktree(t *testing.T, s *storetest.Store, want map[string]fs.FileMode
 	}
 	if data, err := w.ReadFile("n"); err != nil || string(data) != "changed\n" {
 		t.Errorf("n = %q, %v", data, err)
+	}
+	if _, err := w.ReadFile("split/deep/part"); err != nil {
+		t.Errorf("a file below a directory that replaced a tracked file: %v", err)
 	}
 	if info, err := clone.Stat(w, "n"); err != nil || info.Size() != 8 {
 		t.Errorf("Stat(n) = %v, %v", info, err)
@@ -129,7 +137,7 @@ func TestWorktreeListWithoutGit(t *testing.T) {
 	for _, p := range paths {
 		got[p] = true
 	}
-	wantPaths := map[string]bool{"deleted": true, "gone/below": true} // tracked; left out later, as they do not exist
+	wantPaths := map[string]bool{"deleted": true, "gone/below": true, "split": true} // tracked; left out later, as they are gone
 	for p := range want {
 		wantPaths[p] = true
 	}
