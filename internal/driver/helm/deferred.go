@@ -21,7 +21,8 @@ const deferredLabel = "gitopsctr.io/deletion-deferred"
 // withDeferred adds a removal to the candidates for each object whose deletion an earlier step has deferred. A drift repair deletes
 // nothing, so it leaves them.
 func (f candidateFinder) withDeferred(ctx context.Context, all []*candidate) ([]*candidate, error) {
-	if f.cluster == nil || f.mode.Preserve || f.step == restore || f.step == install {
+	deletesNothing := f.mode.Preserve || f.step == restore || f.step == install
+	if f.cluster == nil || deletesNothing {
 		return all, nil
 	}
 	labelled, err := f.listLabelled(ctx, all)

@@ -119,7 +119,8 @@ func (r *reconciler) resultOf(ctx context.Context, p *preview) (recorded result)
 // settings. Running that document again must give the same result, so it repeats that chart, unless prepare may have made another one.
 func (r *reconciler) recordedChart(ctx context.Context, p *preview) chartID {
 	u := r.unit
-	if r.spec.Chart == nil && r.spec.Prepare == nil && u.Previous.Spec != nil && document.Equal(u.Previous.Spec(ctx), u.Spec) {
+	isCommittedChart := r.spec.Chart == nil && r.spec.Prepare == nil
+	if isCommittedChart && u.Previous.Spec != nil && document.Equal(u.Previous.Spec(ctx), u.Spec) {
 		return document.As[result](u.Previous.Result).Release.Chart
 	}
 	return p.chartID

@@ -143,7 +143,10 @@ func (r reviewer) generatedDifferences(ctx context.Context, differences []diff.C
 	for i, difference := range differences {
 		at := slices.IndexFunc(objects, func(obj object) bool { return obj.Key() == difference.Key() })
 		e := r.preview.effects[i]
-		if at >= 0 && generates(e) && differsOnlyIn(difference, e.next.unknown) && differsOnlyIn(difference, objects[at].unknown) {
+		if at < 0 || !generates(e) {
+			continue
+		}
+		if differsOnlyIn(difference, e.next.unknown) && differsOnlyIn(difference, objects[at].unknown) {
 			addresses = append(addresses, difference.String())
 		}
 	}

@@ -111,7 +111,8 @@ func (w observingWaiter) awaited(objects kube.ResourceList) kube.ResourceList {
 // It must also be as in the deployed revision. Otherwise an upgrade that has broken it would succeed when it is repeated.
 func (e effect) staysUnready() bool {
 	isCustom := !scheme.Scheme.IsGroupRegistered(e.GVK().Group) && !e.IsCRD()
-	if !isCustom || e.next == nil || e.stored == nil || e.live == nil || e.membership == departed {
+	existsThroughout := e.stored != nil && e.live != nil && e.next != nil
+	if !isCustom || !existsThroughout || e.membership == departed {
 		return false
 	}
 	isReady := rollout.HasStatus(e.live, kstatus.CurrentStatus)

@@ -113,7 +113,8 @@ func (s *session) refusesAnyway(p *plans.Plan, exact bool) bool {
 	if gaps.HasRealCode() && s.observer.refusesDeclarations(p) {
 		return true
 	}
-	return exact && upstream.ShowUnknown && !upstream.Inexact && gaps.HasRealSettings()
+	hasExactUpstream := upstream.ShowUnknown && !upstream.Inexact
+	return exact && hasExactUpstream && gaps.HasRealSettings()
 }
 
 // judgeTerragruntError makes an error of Terragrunt itself final if it ends a plan, and no unknown value can have caused it.
