@@ -45,7 +45,7 @@ func (s *session) checkRotated(ctx context.Context, digest string) error {
 // inheritedSecrets returns the inherited variables that are secrets. Others, such as the commit of the job, must not stop a reapply.
 func (s *session) inheritedSecrets() []string {
 	return slices.DeleteFunc(slices.Clone(s.spec.Job.inherited), func(name string) bool {
-		return !driver.SuggestsSecret(name) && !slices.Contains(s.unit.WorkflowSecrets, name)
+		return !driver.SuspectName.Has(name) && !slices.Contains(s.unit.WorkflowSecrets, name)
 	})
 }
 

@@ -12,13 +12,6 @@ import (
 // account IDs. Outputs must be able to record those. This file selects the hidden values that they must not contain.
 
 var (
-	publicName = regexp.MustCompile(`(?i)PUBLIC|PUBLISHABLE`)
-	// keyName matches the names that stand for a secret if the team hides their value. Otherwise they may not, as PARTITION_KEY shows.
-	keyName = regexp.MustCompile(`(?i)(KEY|DSN|_PAT|HOOK|HOOK_URL)$`)
-	// settingName matches the keys that describe a secret or its service, such as secret_name and auth_domain.
-	settingName = regexp.MustCompile(`(?i:name|domain|host|user|email|issuer|audience|region|alias|type|ttl|(^|[_-])(id|arn)s?)$|[a-z](Id|ID|Arn|ARN)s?$`)
-	// collectionName matches the keys of mappings whose entries are secrets under the names of their owners.
-	collectionName = regexp.MustCompile(`(?i)(password|token|key|hook)s$`)
 	// publicValue matches an AWS account ID, an ARN and a public SSH key.
 	publicValue = regexp.MustCompile(`^\s*(\d{12}|arn:\S+|(ssh|ecdsa|sk)-\S+ AAAA.*)\s*$`)
 	// azureSubscription matches the account in the ID of a resource. Elsewhere, a UUID may be a token.
@@ -39,7 +32,7 @@ func hidden(source string, values ...string) (found []secret) {
 
 // namedSecrets returns the secrets in a hidden value with a name. isSecret reports that the name stands for a secret as a whole.
 func namedSecrets(name, place, value string, isSecret bool) (found []secret) {
-	if publicName.MatchString(name) {
+	if driver.PublicName.Has(name) {
 		return nil
 	}
 	if isSecret {
@@ -52,7 +45,7 @@ func namedSecrets(name, place, value string, isSecret bool) (found []secret) {
 func workflowSecrets(job, names []string) (found []secret) {
 	for _, name := range names {
 		value, _ := driver.Lookup(job, name)
-		found = append(found, namedSecrets(name, "", value, keyName.MatchString(name))...)
+		found = append(found, namedSecrets(name, "", value, driver.KeyName.Has(name))...)
 	}
 	return found
 }
@@ -83,9 +76,9 @@ func entrySecrets(key, place string, n *document.Node, isSecret bool) (found []s
 	for _, item := range n.Items() {
 		found = append(found, entrySecrets(key, place, item, isSecret)...)
 	}
-	inCollection := isSecret && collectionName.MatchString(key) && !publicName.MatchString(key)
+	inCollection := isSecret && driver.CollectionName.Has(key) && !driver.PublicName.Has(key)
 	for _, f := range n.Fields() {
-		isEntry := inCollection && !settingName.MatchString(f.Key)
+		isEntry := inCollection && !driver.SettingName.Has(f.Key)
 		found = append(found, entrySecrets(f.Key, place, f.Value, isEntry || namesSecret(f.Key))...)
 	}
 	return found
@@ -93,6 +86,6 @@ func entrySecrets(key, place string, n *document.Node, isSecret bool) (found []s
 
 // namesSecret reports whether a key of an encrypted file suggests a secret.
 func namesSecret(key string) bool {
-	suggests := driver.SuggestsSecret(key) || keyName.MatchString(key) || collectionName.MatchString(key)
-	return suggests && !settingName.MatchString(key)
+	suggests := driver.SuspectName.Has(key) || driver.KeyName.Has(key) || driver.CollectionName.Has(key)
+	return suggests && !driver.SettingName.Has(key)
 }

@@ -15,7 +15,7 @@ import (
 func passwordsIn(job []string) (found []secret) {
 	variables := driver.Variables(job)
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
-		if driver.NamesPassword(name) {
+		if driver.PasswordName.Has(name) {
 			found = append(found, secret{source: "the value of " + name, value: variables[name], undeclared: true})
 		}
 		for _, password := range driver.URLPasswords(variables[name]) {
