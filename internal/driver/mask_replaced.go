@@ -22,25 +22,34 @@ func (m *Masker) AddReplaced(before, after string) {
 	for line := range strings.SplitSeq(redacted, "\n") {
 		parts := strings.Split(line, masked)
 		for i := 1; i < len(parts); i++ {
-			place := between(parts[i-1], parts[i], i == 1, i == len(parts)-1)
-			for _, old := range removed {
-				if match := place.FindStringSubmatch(old); match != nil {
-					m.Add(match[1])
-				}
+			// One character ends the secret if the rest of the line has changed too. But the old secret may contain that character.
+			for _, trailing := range []int{1, placeWidth} {
+				m.addCaptured(between(parts[i-1], parts[i], trailing, i == 1, i == len(parts)-1), removed)
 			}
 		}
 	}
 }
 
+// addCaptured redacts the text that a pattern captures in each of some lines.
+func (m *Masker) addCaptured(pattern *regexp.Regexp, lines []string) {
+	for _, line := range lines {
+		if match := pattern.FindStringSubmatch(line); match != nil {
+			m.Add(match[1])
+		}
+	}
+}
+
+// placeWidth is the number of characters beside a secret that identify its place.
+const placeWidth = 8
+
 // between returns a pattern that captures the text between left and right. It compares only the last characters of left and
-// the first of right, because the rest of the line may have changed too. first reports that left starts the line, and last
+// a number of trailing ones of right, because the rest of the line may have changed too. first reports that left starts the line, and last
 // that right ends it.
-func between(left, right string, first, last bool) *regexp.Regexp {
-	const leading, trailing = 8, 1
+func between(left, right string, trailing int, first, last bool) *regexp.Regexp {
 	l, r := []rune(left), []rune(right)
-	start := regexp.QuoteMeta(string(l[max(0, len(l)-leading):]))
+	start := regexp.QuoteMeta(string(l[max(0, len(l)-placeWidth):]))
 	end := regexp.QuoteMeta(string(r[:min(len(r), trailing)]))
-	if first && len(l) <= leading {
+	if first && len(l) <= placeWidth {
 		start = "^" + start
 	}
 	if last && len(r) <= trailing {
