@@ -39,6 +39,8 @@ type Attempt struct {
 	BlockedPromotion string `json:"blockedPromotion,omitzero"`
 	// Blocked is the last blocked plan of the desired document, or nil.
 	Blocked *BlockedPlan `json:"blocked,omitzero"`
+	// MaskedOutputs names the outputs that a run of the desired document was refused to record, because they had a masked value.
+	MaskedOutputs []string `json:"maskedOutputs,omitzero"`
 	// LastChange is the last run that began a change. It is nil if none did, or if an earlier release has recorded that run.
 	LastChange *AttemptedChange `json:"lastChange,omitzero"`
 }
@@ -156,6 +158,7 @@ var attemptShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Default("unrecordedOutputs", shape.AnyFlag, document.NewBool(false), ""),
 	shape.Optional("blockedPromotion", shape.AnyText, ""),
 	shape.Optional("blocked", blockedPlanShape, ""),
+	shape.Omitted("maskedOutputs", shape.AnyTexts, ""),
 	shape.Optional("lastChange", attemptedChangeShape, ""),
 	shape.Required("changed", shape.AnyTexts, ""),
 	shape.Required("changedOmitted", shape.AnyInteger, ""),

@@ -19,6 +19,10 @@ func (w *Session) secretHistory(ctx context.Context, t Task) driver.SecretHistor
 	if t.receipt != nil {
 		history.Counts = t.receipt.Deployment.SecretCounts
 	}
+	attempt, _ := t.view.State.Attempt(t.Unit.Name) // the Unit's status reports an unreadable record
+	if attempt != nil && attempt.UnitBlob == t.Unit.Blob {
+		history.MaskedOutputs = attempt.MaskedOutputs
+	}
 	return history
 }
 

@@ -41,8 +41,9 @@ func (j *Journal) record(previous *records.Attempt, outcome records.AttemptOutco
 	if !j.begun && previous.Operation == j.Operation {
 		a.BlockedPromotion = previous.BlockedPromotion
 	}
-	if previous.UnitBlob == j.Unit.Blob { // the code may still be valid
-		a.Blocked = previous.Blocked
+	if previous.UnitBlob == j.Unit.Blob {
+		a.Blocked = previous.Blocked // the code may still be valid
+		a.MaskedOutputs = previous.MaskedOutputs
 	}
 	for _, change := range j.changed {
 		switch change = j.recordable(change); {
