@@ -50,7 +50,7 @@ var nameRules = map[NameClass][]nameRule{
 	KeyName:        {include(`(KEY|DSN|_PAT|HOOK|HOOK_URL)$`)},
 	CollectionName: {include(`(PASSWORD|TOKEN|KEY|HOOK)S$`)},
 	SettingName: {
-		include(`(NAME|DOMAIN|HOST|USER|EMAIL|ISSUER|AUDIENCE|REGION|ALIAS|TYPE|TTL|(^|[_-])(ID|ARN)S?)$`),
+		include(`(NAME|DOMAIN|HOST|USER|EMAIL|ISSUER|AUDIENCE|REGION|BUCKET|ALIAS|TYPE|TTL|(^|[_-])(ID|ARN)S?)$`),
 		include(`(?-i)[a-z](Id|ID|Arn|ARN)s?$`),
 	},
 	PublicName: {include(`PUBLIC|PUBLISHABLE`)},

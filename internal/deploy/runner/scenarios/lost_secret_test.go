@@ -13,7 +13,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
-	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 )
 
 // A carrier is the way in which a secret reaches a Terraform variable.
@@ -58,7 +57,7 @@ type leakingModule struct {
 // loseSecret deploys a secret with the real tool. Jobs without that secret then check for drift, and plan and deploy a change, which may
 // remove the secret's variable or a resource.
 func loseSecret(t *testing.T, seed uint64) {
-	m := leakingModule{leakingScript: leakingScript{World: enginetest.New(t), canary: newCanary(seed), forge: forgetest.New(t), dir: t.TempDir()},
+	m := leakingModule{leakingScript: newLeakingScript(t, seed),
 		carrier: carrier(seed) % carriers, past: past(seed+seed/uint64(carriers)) % pasts, variable: "mail_key"}
 	if m.carrier == byWorkflow {
 		m.variable = "licence"
@@ -88,6 +87,38 @@ func loseSecret(t *testing.T, seed uint64) {
 	if record := m.At("observed/dev").Files[records.DeploymentPath("app")]; strings.Contains(record, m.variable) {
 		t.Errorf("the secret has left the state, but the record still counts it:\n%s", record)
 	}
+}
+
+// rotations are the expressions in which a module uses a secret V that is rotated. SIZE changes at the same time.
+var rotations = []string{
+	`jsonencode([{ name = "web", environment = [{ name = "REGION", value = "stays-visible" }, { name = "KEY", value = V }] }])`,
+	`{ (V) = "admin", SIZE = "stays-visible" }`,
+	`jsonencode([for name, value in { a = "SIZE", SIZE = "b", z = V } : { name = name, value = value }])`,
+	`jsonencode({ outer = jsonencode([{ value = "stays-visible" }, { value = "smtp://app:${V}@mail" }]) })`,
+	`jsonencode({ users = { other = "stays-visible", (V) = { size = "SIZE" } } })`,
+	`[for name in distinct(["old-size", "SIZE", "key"]) : { name = name, value = name == "key" ? V : "stays-visible" }]`,
+}
+
+// rotateSecret deploys a secret with the real tool. A job with its successor then plans and deploys a change. The module uses the secret
+// in one way, because any use that is recognized hides it in all others.
+func rotateSecret(t *testing.T, seed uint64) {
+	m := leakingModule{leakingScript: newLeakingScript(t, seed), carrier: bySecretEnv, past: counted, variable: "mail_key"}
+	use := "use = " + rotations[seed%uint64(len(rotations))] + "\n"
+	m.uses = strings.ReplaceAll(use, "SIZE", "old-size")
+	m.deployWithSecret()
+
+	m.giveJob("made-up-successor")
+	m.uses = strings.ReplaceAll(use, "SIZE", "new-size")
+	m.writeModule(false, "new-size", 1, "true")
+	m.Do("push")
+	m.plan()
+	comment := fmt.Sprint(m.forge.Comments(1))
+	m.checkQuotes("a comment", comment)
+	if !strings.Contains(comment, `"old-size"`) || strings.Contains(use, "stays-visible") != strings.Contains(comment, "stays-visible") {
+		t.Errorf("want the values that are no secret:\n%s", comment)
+	}
+	m.job(0, "push", nil)
+	m.checkHistory()
 }
 
 func (m leakingModule) deployWithSecret() {

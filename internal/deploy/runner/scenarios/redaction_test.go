@@ -163,20 +163,36 @@ var secretSources = []func(secret string) (variable, fields string){
 }
 
 // A script prints a secret in every spelling while it is planned, checked and deployed. Then it reports the secret as an output, and an
-// operator gives it as a reason. A Terraform Unit deploys a secret that later jobs lack.
+// operator gives it as a reason. The secret is a variable of the job, or prepare decrypts it. A Terraform Unit deploys a secret that later
+// jobs lack, or that is rotated.
 func TestNoSecretIsWrittenAnywhere(t *testing.T) {
 	t.Parallel()
 	for seed := range hosttest.Sized[uint64](t, 3, 6, 120) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			s := newLeakingScript(t, seed)
-			s.plan()
-			s.drift()
-			s.fail()
-			s.record()
+			variable, fields := secretSources[seed%uint64(len(secretSources))](s.value)
+			s.deploy(fields, variable)
+			s.leak()
 			s.giveAsReason()
 			s.checkForge()
 			s.checkHistory()
+		})
+	}
+	for seed := range hosttest.Sized[uint64](t, 0, 3, 24) {
+		t.Run(fmt.Sprint("prepare ", seed), func(t *testing.T) {
+			t.Parallel()
+			s := newLeakingScript(t, seed)
+			s.deployWithDecryption(seed)
+			s.leak()
+			s.checkForge()
+			s.checkHistory()
+		})
+	}
+	for seed := range hosttest.Sized[uint64](t, 0, 3, 36) {
+		t.Run(fmt.Sprint("rotation ", seed), func(t *testing.T) {
+			t.Parallel()
+			rotateSecret(t, seed)
 		})
 	}
 	for seed := range hosttest.Sized[uint64](t, 0, 4, 36) {
@@ -196,10 +212,13 @@ type leakingScript struct {
 }
 
 func newLeakingScript(t *testing.T, seed uint64) leakingScript {
-	s := leakingScript{World: enginetest.New(t), canary: newCanary(seed), forge: forgetest.New(t), dir: t.TempDir()}
-	variable, fields := secretSources[seed%uint64(len(secretSources))](s.value)
+	return leakingScript{World: enginetest.New(t), canary: newCanary(seed), forge: forgetest.New(t), dir: t.TempDir()}
+}
+
+// deploy deploys the Unit with further fields, in jobs that have further variables, and then pushes a change.
+func (s leakingScript) deploy(fields string, variables ...string) {
 	s.Configure = func(c *engine.Config) {
-		c.Env = append(c.Env, variable, "DIR="+s.dir)
+		c.Env = slices.Concat(c.Env, variables, []string{"DIR=" + s.dir})
 		c.Masker.Add(driver.SecretsFromEnv(c.Env)...)
 		c.Drivers["Command"] = command.New(command.Options{Env: c.Env, Mask: c.Masker})
 	}
@@ -211,7 +230,14 @@ func newLeakingScript(t *testing.T, seed uint64) leakingScript {
 	s.Do("write app/release v1; deploy dev; mark good desired/dev")
 	s.checkQuotes("the log of a deployment", s.Stderr)
 	s.Do("write app/release v2; push")
-	return s
+}
+
+// leak runs each command that prints the secret, and then reports the secret as an output.
+func (s leakingScript) leak() {
+	s.plan()
+	s.drift()
+	s.fail()
+	s.record()
 }
 
 func (s leakingScript) give(name, text string) { gittest.Write(s.T, filepath.Join(s.dir, name), text) }

@@ -71,6 +71,7 @@ func TestHiddenValuesInOutputs(t *testing.T) {
 		{yaml: "url: postgres://app:" + key + "@db.example.test", output: "db.example.test"},
 		{yaml: "secrets: {domain: " + key + ", zone: " + key + "}", want: warned},
 		{yaml: "{auth_domain: " + key + ", secretName: " + key + ", kms_key_id: " + key + ", public_key: " + key + "}", want: warned},
+		{yaml: "secrets_bucket: " + key, want: warned},
 		{yaml: "kms_key: " + arn, output: arn, want: warned},
 		{dotenv: "HOST=db\nDB_PASSWORD=" + key, want: refused},
 		{dotenv: "HOST=" + key + "\nDB_PASSWORD=another-key", want: warned},
@@ -85,12 +86,13 @@ func TestHiddenValuesInOutputs(t *testing.T) {
 		u := driver.Unit{Kind: "Command", Spec: decode(t, "observeOutputs: [x]"),
 			Commit: func() (fs.FS, error) { return fstest.MapFS{"a": {Data: []byte(r.committed)}}, nil }}
 		u.Previous.Secrets.IsRecorded = func(match func(*document.Node) bool) bool { return match(outputs(r.earlier)) }
-		for format, plain := range map[driver.SopsFormat]string{driver.SopsYAML: r.yaml, driver.SopsDotenv: r.dotenv} {
+		const ciphertext = "ENC[AES256_GCM,data:,iv:a,tag:a,type:str]"
+		for file, plain := range map[string]string{"sops: " + ciphertext: r.yaml, "sops_mac=" + ciphertext: r.dotenv} {
 			if plain == "" {
 				continue
 			}
 			tool := sops{guard: g, owner: ownerOf(u), tempDir: t.TempDir(), env: []string{"PATH=" + filepath.Dir(decryptsAsIs), "PLAIN=" + plain}}
-			if err := tool.Redact(t.Context(), "secrets", format, nil); err != nil {
+			if err := tool.redact(t.Context(), "secrets", []byte(file), driver.RedactAllValues); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -74,6 +74,13 @@ func (c Config) HasBeforeHook(command string) bool { return c.hasHook("before_ho
 // HasAfterHook reports whether a hook runs after a command.
 func (c Config) HasAfterHook(command string) bool { return c.hasHook("after_hook", command) }
 
+// HasHooks reports whether the configuration has a hook for any command.
+func (c Config) HasHooks() bool {
+	return slices.ContainsFunc([]string{"before_hook", "after_hook", "error_hook"}, func(kind string) bool {
+		return len(c.root.Path("terraform", kind).Fields()) > 0
+	})
+}
+
 // hasHook reports whether a block of a kind, such as before_hook, applies to a command.
 func (c Config) hasHook(kind, command string) bool {
 	return slices.ContainsFunc(c.root.Path("terraform", kind).Fields(), func(hook document.Field) bool {
