@@ -8,7 +8,7 @@ ARG BUILD_IMAGE=go
 
 # Dependabot updates only an image that a FROM line names. Scripts and tests find these three by their stages.
 FROM golang:1.27.5-bookworm AS go
-FROM debian:trixie-20261123-slim AS base
+FROM debian:trixie-20261218-slim AS base
 # Another minor version can replace the resources of Units that pin none, so it needs an upgrade step in the changelog.
 FROM ghcr.io/opentofu/opentofu:1.13.14-minimal AS tofu
 

@@ -11,7 +11,7 @@ import (
 )
 
 // sopsVersion is the release of sops to install if PATH has none.
-const sopsVersion = "v3.13.1"
+const sopsVersion = "v3.13.3"
 
 func sopsInstaller(installer *install.Installer) secrets.Installer {
 	return func(ctx context.Context) (string, error) {

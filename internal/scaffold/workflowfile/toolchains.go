@@ -81,7 +81,7 @@ var setups = []setup{
 	{tool: pythonTool, programs: []string{"python", "python3", "pip", "pip3"}, versionFiles: []string{".python-version"}, latest: "3.x",
 		steps: []setupStep{{Name: "Set up Python", Uses: "actions/setup-python@v7"}}},
 	{tool: uvTool, programs: []string{"uv", "uvx"},
-		steps: []setupStep{{Name: "Set up uv", Uses: "astral-sh/setup-uv@v10.0.1"}}}, // it has no major tags
+		steps: []setupStep{{Name: "Set up uv", Uses: "astral-sh/setup-uv@v10.4.2"}}}, // it has no major tags
 	{tool: buildxTool, programs: []string{"buildx"},
 		steps: []setupStep{{Name: "Set up QEMU", Uses: "docker/setup-qemu-action@v4"}, buildxStep}},
 	{tool: cacheTool, steps: []setupStep{{Name: cacheStepName, Uses: buildxStep.Uses}}},
