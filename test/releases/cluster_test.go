@@ -18,14 +18,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// adoptions lists the scenarios of TestClusterAdoption.
-var adoptions = []adoption{
+// clusterScenarios lists the scenarios of TestClusterScenarios.
+var clusterScenarios = []clusterScenario{
 	{name: "adoption", since: "d4b9fcee", namespaces: `"namespace/$NS" "namespace/$NS-shared"`},
 	{name: "adoption_review", since: "ad3deca8", namespaces: `"namespace/$NS"`},
+	{name: "delayed_and_patched", since: "0d5f5c8f", namespaces: `"namespace/$NS"`},
 }
 
-// An adoption is the scenario in testdata/NAME.txtar. Its scripts also have the functions of testdata/cluster_steps.sh.
-type adoption struct {
+// A clusterScenario is the scenario in testdata/NAME.txtar. Its scripts also have the functions of testdata/cluster_steps.sh.
+type clusterScenario struct {
 	name       string
 	since      string // the first release that is recorded in it
 	namespaces string // the namespaces that it creates, as arguments of kubectl get
@@ -66,10 +67,10 @@ func TestCluster(t *testing.T) {
 	}
 }
 
-// TestClusterAdoption upgrades while a team moves its running applications to gitopsctr.
-func TestClusterAdoption(t *testing.T) {
+// TestClusterScenarios upgrades in the middle of a team's work on a cluster, such as the adoption of its running applications.
+func TestClusterScenarios(t *testing.T) {
 	server := connect(t)
-	for _, scenario := range adoptions {
+	for _, scenario := range clusterScenarios {
 		for _, release := range releasesSince(t, scenario.since) {
 			if !(recording{release, "cluster/" + scenario.name}).isSelected(t) {
 				continue
@@ -83,7 +84,7 @@ func TestClusterAdoption(t *testing.T) {
 }
 
 // run continues the recording of a release, or with -record writes it.
-func (a adoption) run(t *testing.T, server apiServer, release string) {
+func (a clusterScenario) run(t *testing.T, server apiServer, release string) {
 	const steps = `. "$TESTDATA/cluster_steps.sh"` + "\n"
 	scripts := readArchive(t, "testdata/"+a.name+".txtar")
 	namespace := strings.ReplaceAll(a.name, "_", "-") + "-" + release

@@ -46,7 +46,8 @@ var (
 
 // releases lists the released commits, oldest first.
 var releases = []string{"fccebba", "3f76089", "c8cc895", "a7ca6196", "2b050b37", "be5e45c7", "d40b0358", "c46aba6c", "cce80a63", "d4b9fcee",
-	"ad3deca8", "2b01358e", "d190eb57", "81caffd3", "cd6c0e60", "e82369cc", "248b7ee2", "2bf3de95", "8b0c5701", "a9ed7c53"}
+	"ad3deca8", "2b01358e", "d190eb57", "81caffd3", "cd6c0e60", "e82369cc", "248b7ee2", "2bf3de95", "8b0c5701", "a9ed7c53",
+	"0d5f5c8f"}
 
 // lastRelease is the only release whose interface is a promise.
 var lastRelease = releases[len(releases)-1]

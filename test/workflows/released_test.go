@@ -104,7 +104,7 @@ var workflowRuns = map[string][]expectedRun{
 	},
 }
 
-// TestWorkflowsOfTheLastRelease upgrades the Action under testdata/generated.yml, which release a9ed7c53 has written.
+// TestWorkflowsOfTheLastRelease upgrades the Action under testdata/generated.yml, the workflow of release 0d5f5c8f.
 func TestWorkflowsOfTheLastRelease(t *testing.T) {
 	hosttest.Long(t)
 	hosttest.AnyBuild(t)
