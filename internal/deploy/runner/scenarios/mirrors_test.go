@@ -27,8 +27,8 @@ func TestFirstMirrorWithoutABuildResult(t *testing.T) {
 			Name: "prepare builds it", Given: built + "! plan -e dev; prints " + deletes, Blocks: converge, Says: deletes,
 			Allows: "set dev/ship spec.prepare [mkdir public/build]; deploy dev",
 		}, {
-			Name: "the command excludes it", Given: "built app/node_modules", Blocks: converge, Says: "would delete app/node_modules",
-			Allows: `set dev/ship spec.commands.apply "echo rsync --delete --exclude node_modules ./ host:www"; deploy dev`,
+			Name: "the command excludes it", Given: built + "push", Blocks: converge, Says: deletes,
+			Allows: `set dev/ship spec.commands.apply "echo rsync --delete --exclude build ./ host:www"; deploy dev`,
 		}, {
 			Name: "a refused Command is no precedent", Given: built + "environment qa; mirror qa/ship; push; ! converge -e qa --yes", Blocks: converge, Says: deletes,
 			Allows: "set dev/ship spec.prepare [mkdir public/build]; deploy dev",
@@ -37,8 +37,8 @@ func TestFirstMirrorWithoutABuildResult(t *testing.T) {
 			Given:  built + "command dev/migrate; set dev/migrate spec.source.path app; deploy dev --unit migrate",
 			Allows: "set dev/ship spec.prepare [mkdir public/build]; deploy dev",
 		}, {
-			Name: "caches, drafts and other directories", Given: "built app/.cache; built app/draft; built other/build", Succeeds: converge,
-			Then: "omits would delete",
+			Name: "packages, caches, drafts and other directories", Given: "built app/node_modules; built app/.cache; built app/draft; built other/build",
+			Succeeds: converge, Then: "omits would delete",
 		}, {
 			Name: "a deployed Command, also in a new environment", Given: "deploy dev; " + built + "write app/public/index.php v2; push", Succeeds: converge,
 			Then: "environment qa; mirror qa/site; deploy qa; omits would delete",
