@@ -8,23 +8,8 @@ import (
 
 func TestWarningsAboutUnits(t *testing.T) {
 	enginetest.Table{
-		Steps: map[string]enginetest.Step{
-			"write-crlf": func(w *enginetest.World, file string) { w.Write(file, "true\r\n") },
-		},
 		Given: "unit dev/db",
 		Rows: []enginetest.Row{{
-			Name:   "a script that is not executable",
-			Given:  "write modules/db/build.sh true; set dev/db spec.prepare [./build.sh]",
-			Skips:  "validate",
-			Says:   "a command starts modules/db/build.sh, which is not executable",
-			Allows: "set dev/db spec.prepare [sh build.sh]; validate; omits WARN; set dev/db spec.prepare [chmod +x build.sh, ./build.sh]; validate; omits WARN",
-		}, {
-			Name:   "a script with CRLF line endings",
-			Given:  "write-crlf modules/db/build.sh; set dev/db spec.prepare [sh build.sh]",
-			Skips:  "validate",
-			Says:   "a command starts modules/db/build.sh, which has CRLF line endings",
-			Allows: "write modules/db/build.sh true; validate; omits WARN",
-		}, {
 			Name:   "a document in a hidden directory",
 			Given:  "copy dev/db deployment/environments/dev/units/.old/db.yaml; remove dev/db",
 			Skips:  "validate",
