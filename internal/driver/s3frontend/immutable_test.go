@@ -39,6 +39,7 @@ func TestChangeOfAnImmutableFile(t *testing.T) {
 		}},
 		"a plain name":        {file: "js/upload.js", content: "2"},
 		"a source map":        {file: "assets/index-B4x9Qm1a.js.map", content: "2"},
+		"a compressed copy":   {file: "_next/static/chunks/main-3f2a9c1b.js.gz", content: "2"},
 		"the user's own rule": {file: script, content: "2", before: immutable, after: immutable},
 		"a removed rule":      {file: script, content: "2", before: noCache},
 		"only other headers":  {file: script, content: "1", after: typed},
