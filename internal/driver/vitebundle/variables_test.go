@@ -3,9 +3,11 @@ package vitebundle_test
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -53,24 +55,40 @@ func TestVariablesThatABuildInherits(t *testing.T) {
 
 func TestSiteThatNamesAWithheldVariable(t *testing.T) {
 	t.Parallel()
-	const refusal = "VITE_API (web/main.js:3)"
+	const (
+		refusal = "VITE_API (web/main.js:3)"
+		takes   = "takes VITE_API from web/.env.production"
+	)
+	committing := func(settings string, deployed bool) func(*fixture, *driver.Unit) {
+		return func(_ *fixture, u *driver.Unit) {
+			u.Commit = func() (fs.FS, error) { return fstest.MapFS{"web/.env.production": {Data: []byte(settings)}}, nil }
+			if deployed {
+				u.Previous.Result = document.NewMap()
+			}
+		}
+	}
 	for name, c := range map[string]struct {
 		job, spec       string
 		prepare         func(*fixture, *driver.Unit)
 		refusal, warned string
 	}{
-		"a file names it":     {job: "VITE_API=canary", refusal: refusal},
-		"a command names it":  {job: "VITE_MODE=canary", spec: "build: {commands: [echo $VITE_MODE]}", refusal: "VITE_MODE (build.commands)"},
-		"a longer name":       {job: "VITE_MODE=canary", spec: "build: {commands: [mkdir dist$VITE_MODES]}"},
-		"nothing names it":    {job: "VITE_CJS_IGNORE_WARNING=canary"},
-		"it is empty":         {job: "VITE_API="},
-		"env sets it":         {job: "VITE_API=canary", spec: "env: {VITE_API: ''}"},
-		"secretEnv sets it":   {job: "VITE_API=canary", spec: "secretEnv: {VITE_API: VITE_API}"},
-		"it is inherited":     {job: "REACT_APP_API=canary"},
-		"another Unit's":      {job: "VITE_KEY=canary", warned: "VITE_KEY (web/main.js:3)"},
-		"another React key":   {job: "REACT_APP_KEY=canary", warned: "REACT_APP_KEY (web/main.js:3)"},
-		"a rollback":          {job: "VITE_API=canary", prepare: func(_ *fixture, u *driver.Unit) { u.Mode.RolledBack = true }},
-		"another job's build": {job: "VITE_API=canary", refusal: refusal, prepare: func(f *fixture, _ *driver.Unit) { f.uri() }},
+		"a file names it":         {job: "VITE_API=canary", refusal: refusal},
+		"a command names it":      {job: "VITE_MODE=canary", spec: "build: {commands: [echo $VITE_MODE]}", refusal: "VITE_MODE (build.commands)"},
+		"a longer name":           {job: "VITE_MODE=canary", spec: "build: {commands: [mkdir dist$VITE_MODES]}"},
+		"nothing names it":        {job: "VITE_CJS_IGNORE_WARNING=canary"},
+		"it is empty":             {job: "VITE_API="},
+		"env sets it":             {job: "VITE_API=canary", spec: "env: {VITE_API: ''}"},
+		"secretEnv sets it":       {job: "VITE_API=canary", spec: "secretEnv: {VITE_API: VITE_API}"},
+		"it is inherited":         {job: "REACT_APP_API=canary"},
+		"another Unit's":          {job: "VITE_KEY=canary", warned: "VITE_KEY (web/main.js:3)"},
+		"another React key":       {job: "REACT_APP_KEY=canary", warned: "REACT_APP_KEY (web/main.js:3)"},
+		"a rollback":              {job: "VITE_API=canary", prepare: func(_ *fixture, u *driver.Unit) { u.Mode.RolledBack = true }},
+		"a deployed site sets it": {job: "VITE_API=canary", prepare: committing("A=1\nVITE_API=https://api\n", true), warned: takes},
+		"it exports it":           {job: "VITE_API=canary", prepare: committing("export VITE_API = '/api'\r\n", true), warned: takes},
+		"a new site sets it":      {job: "VITE_API=canary", prepare: committing("VITE_API=https://api", false), refusal: refusal},
+		"the file passes it on":   {job: "VITE_API=canary", prepare: committing("VITE_API=\"${VITE_API:-localhost}\"", true), refusal: refusal},
+		"the file has no value":   {job: "VITE_API=canary", prepare: committing("# VITE_API=a\nVITE_API_2=b\nVITE_API='' # c\nD=e", true), refusal: refusal},
+		"another job's build":     {job: "VITE_API=canary", refusal: refusal, prepare: func(f *fixture, _ *driver.Unit) { f.uri() }},
 		"the deployed document": {job: "VITE_API=canary", prepare: func(f *fixture, u *driver.Unit) {
 			f.uri()
 			u.Previous.Recorded = f.recorded
