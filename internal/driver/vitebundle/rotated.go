@@ -22,7 +22,7 @@ func (s *session) checkRotated(ctx context.Context, digest string) error {
 	if requested := s.unit.Mode.Reapply && !s.unit.Mode.Preserve; !requested {
 		return nil
 	}
-	named, err := s.mentions(append(embeddedSecrets(s.unit.Spec), s.inheritedSecrets()...))
+	named, err := s.spec.mentions(s.unit, append(embeddedSecrets(s.unit.Spec), s.inheritedSecrets()...))
 	if err != nil || len(named) == 0 {
 		return err
 	}

@@ -43,6 +43,7 @@ func TestUnitsThatShareABundle(t *testing.T) {
 		"a secret of Vite":                 {variant{"dev", "VITE_API", ""}, variant{"prod", "VITE_API", ""}, false},
 		"one of React":                     {variant{"dev", "REACT_APP_API", ""}, variant{"prod", "REACT_APP_API", ""}, false},
 		"one of Next.js":                   {variant{"dev", "NEXT_PUBLIC_API", ""}, variant{"prod", "NEXT_PUBLIC_API", ""}, false},
+		"one of Astro":                     {variant{"dev", "PUBLIC_API", ""}, variant{"prod", "PUBLIC_API", ""}, false},
 		"the same environment":             {variant{"dev", "VITE_API", ""}, variant{"dev", "VITE_API", ""}, true},
 		"a token":                          {variant{"dev", "", ""}, variant{"prod", "NPM_TOKEN", ""}, true},
 		"equal link targets":               {variant{"dev", "", "one"}, variant{"prod", "", "one"}, true},
@@ -104,6 +105,21 @@ func TestDeployedDocumentKeepsItsFormerTag(t *testing.T) {
 	}
 }
 
+// Earlier releases did not count PUBLIC_API as embedded, and gave such a bundle the tag that environments share.
+func TestDeployedDocumentKeepsItsSharedTag(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	first, _ := f.builds(f.variant(variant{"prod", "", "one"}))
+	f.recorded = first.Artifacts
+	inheriting := f.variant(variant{"prod", "", "one"})
+	inheriting.Checkout.Mentions = naming("PUBLIC_API")
+	for _, u := range []driver.Unit{inheriting, f.variant(variant{"prod", "PUBLIC_API", "one"})} {
+		if _, built := f.inJob("PUBLIC_API=x").builds(u); built {
+			t.Errorf("want no build with the secrets %v", u.Spec.Get("secretEnv").Any())
+		}
+	}
+}
+
 // inJob returns a copy of the fixture whose job has a further variable.
 func (f *fixture) inJob(variable string) *fixture {
 	options := f.options
@@ -115,12 +131,15 @@ func TestInheritedVariableEndsSharing(t *testing.T) {
 	t.Parallel()
 	for variable, share := range map[string]bool{
 		"REACT_APP_API=x": false, "NEXT_PUBLIC_API=x": false,
+		"PUBLIC_API=x": false, "GATSBY_API=x": false, "VUE_APP_API=x": false, "NUXT_PUBLIC_API=x": false,
+		"PUBLIC_SUBNET=x": true, "GATSBY_TELEMETRY_DISABLED=1": true,
 		"REACT_APP_API=": true, "REACT_APP_FIXED=x": true, "REACT_APP_KEY=x": true, "VITE_API=x": true, "API=x": true,
 	} {
 		f := newFixture(t).inJob(variable)
 		for _, environment := range []string{"dev", "prod"} {
 			u := f.overlay(f.variant(variant{environment: environment}), "env: {REACT_APP_FIXED: y}")
 			u.SecretsOfOthers = func() []string { return []string{"REACT_APP_KEY"} }
+			u.Checkout.Mentions = naming("API", "PUBLIC_API", "GATSBY_API", "VUE_APP_API", "NUXT_PUBLIC_API")
 			if _, built := f.builds(u); built != (environment == "dev" || !share) {
 				t.Errorf("%s: want the environments to share a bundle %t, but %s built: %t", variable, share, environment, built)
 			}

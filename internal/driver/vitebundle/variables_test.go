@@ -82,6 +82,7 @@ func TestSiteThatNamesAWithheldVariable(t *testing.T) {
 		"it is inherited":         {job: "REACT_APP_API=canary"},
 		"another Unit's":          {job: "VITE_KEY=canary", warned: "VITE_KEY (web/main.js:3)"},
 		"another React key":       {job: "REACT_APP_KEY=canary", warned: "REACT_APP_KEY (web/main.js:3)"},
+		"another Astro key":       {job: "PUBLIC_KEY=canary", spec: "build: {commands: [mkdir dist$PUBLIC_KEY]}", warned: "PUBLIC_KEY (build.commands)"},
 		"a rollback":              {job: "VITE_API=canary", prepare: func(_ *fixture, u *driver.Unit) { u.Mode.RolledBack = true }},
 		"a deployed site sets it": {job: "VITE_API=canary", prepare: committing("A=1\nVITE_API=https://api\n", true), warned: takes},
 		"it exports it":           {job: "VITE_API=canary", prepare: committing("export VITE_API = '/api'\r\n", true), warned: takes},
@@ -107,7 +108,7 @@ func TestSiteThatNamesAWithheldVariable(t *testing.T) {
 			f := newFixture(t)
 			u := f.overlay(f.unit(), c.spec)
 			u.Checkout.Mentions = naming("VITE_API", "VITE_KEY", "REACT_APP_API", "REACT_APP_KEY")
-			u.SecretsOfOthers = func() []string { return []string{"VITE_KEY", "REACT_APP_KEY"} }
+			u.SecretsOfOthers = func() []string { return []string{"VITE_KEY", "REACT_APP_KEY", "PUBLIC_KEY"} }
 			if c.prepare != nil {
 				c.prepare(f, &u)
 			}
