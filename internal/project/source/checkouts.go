@@ -205,7 +205,7 @@ func (c *Checkouts) create(ctx context.Context, r Request) (_ *workDir, err erro
 	if err != nil {
 		return nil, fmt.Errorf("create a directory for the source: %w", err)
 	}
-	files := &workDir{dir: dir}
+	files := &workDir{dir: dir, hidesCopies: hidesCopies(dir)}
 	files.configure(r)
 	if err := files.reset(ctx, r.Index); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
