@@ -67,6 +67,11 @@ func (b *builder) prepare(ctx context.Context) (string, error) {
 			return "", err
 		}
 	}
+	if refuse := b.unit.Checkout.RefuseUnlistedReads; refuse != nil && b.unit.Spec.Has("prepare") {
+		if err := refuse(); err != nil {
+			return "", err
+		}
+	}
 	root, err := os.OpenRoot(b.unit.Checkout.Dir)
 	if err != nil {
 		return "", &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
