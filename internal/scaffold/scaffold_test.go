@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -69,6 +70,21 @@ func TestNewUnitsDeleteTheirResources(t *testing.T) {
 }
 
 // By default, a release waits for its workloads and Jobs.
+// Any source.inputs is a deliberate limit, under which a Unit follows fewer files.
+func TestNewUnitsDoNotLimitTheirInputs(t *testing.T) {
+	t.Parallel()
+	limit := regexp.MustCompile(`(?m)^[^#\n]*inputs: \[`)
+	documents := map[string]string{"StackTemplate": StackTemplate{Name: "service"}.YAML()}
+	for _, kind := range resource.UnitKinds() {
+		documents[kind] = Unit{Environment: "dev", Name: "app", Kind: kind, SourcePath: "app"}.YAML()
+	}
+	for kind, text := range documents {
+		if line := limit.FindString(text); line != "" {
+			t.Errorf("%s: want no source.inputs, got %q", kind, line)
+		}
+	}
+}
+
 func TestNewChartKeepsTheDefaultWaits(t *testing.T) {
 	t.Parallel()
 	u := decode(t, "a.yaml", []byte(Unit{Name: "a", Kind: "HelmRelease", SourcePath: "."}.YAML()))

@@ -22,7 +22,7 @@ var command = UnitKind{
 	checkResult: func(spec *document.Node, pointer string, tokens []string) error {
 		return checkObserved(pointer, tokens, spec.Get("observeOutputs").Strs())
 	},
-	Scaffold: Scaffold{Inputs: "**/*", Spec: `  # Environment variables of the commands. A reference makes the Unit wait until its producer has been applied:
+	Scaffold: Scaffold{HasSource: true, Spec: `  # Environment variables of the commands. A reference makes the Unit wait until its producer has been applied:
   #   PGHOST: {fromReceipt: {unit: db, pointer: /outputs/host}}
   inputs: {}
   # Shell commands that run in source.path. plan and verify exit with 0 for no changes and 2 for changes.

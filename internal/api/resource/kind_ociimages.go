@@ -45,7 +45,7 @@ var ociImages = UnitKind{
 		{path: []string{"copy"}},
 	},
 	checkArtifact: checkImageTarget,
-	Scaffold: Scaffold{Inputs: "**/*", Spec: `IMAGE
+	Scaffold: Scaffold{HasSource: true, Spec: `IMAGE
   publish:
     # Each target is one image in the artifact "containers": other Units read
     #   fromArtifact: {unit: NAME, name: containers, apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, pointer: /images/main/uri}

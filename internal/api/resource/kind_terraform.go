@@ -41,7 +41,7 @@ var terraform = UnitKind{
 	checkResult: func(spec *document.Node, pointer string, tokens []string) error {
 		return checkObserved(pointer, tokens, spec.Path("terraform", "observeOutputs").Strs())
 	},
-	Scaffold: Scaffold{Inputs: "**/*", Spec: `  terraform:
+	Scaffold: Scaffold{HasSource: true, Spec: `  terraform:
     # Settings of the backend that the Terraform source declares; each becomes one -backend-config of terraform init.
     # Every Unit needs a state of its own: bucket: my-terraform-state, key: NAME.tfstate
     backend: {}

@@ -23,7 +23,7 @@ var viteOciBundle = UnitKind{
 		),
 		result: shape.NoMembers,
 	},
-	Scaffold: Scaffold{Inputs: "**/*", Spec: `  # The defaults:
+	Scaffold: Scaffold{HasSource: true, Spec: `  # The defaults:
   # build:
   #   commands: [npm ci, npm run build]
   #   output: dist

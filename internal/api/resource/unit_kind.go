@@ -53,9 +53,8 @@ type UnitKind struct {
 // repository publishes below, and BUNDLE for the Unit that makes its bundle. MANIFESTS is the prefix of Kubernetes manifests below the
 // source. IMAGE and VALUES stand for whole fields: the origin of an image, and the values of a chart.
 type Scaffold struct {
-	// Inputs is the glob for source.inputs, which selects the files whose changes redeploy the Unit. It is "" for a kind without a
-	// source.
-	Inputs string
+	// HasSource is set if a new Unit gets spec.source.
+	HasSource bool
 	// Spec holds the lines after spec.source, indented by two spaces.
 	Spec string
 }
