@@ -37,11 +37,13 @@ func TestForgottenEditsAreNamed(t *testing.T) {
 
 func TestReleaseToAPausedDeployment(t *testing.T) {
 	forEachDriver(t, func(t *testing.T, s *subject) {
-		refused := func(tag string) string {
+		heldBack := func(tag string) string {
 			s.shell("kubectl -n NS rollout pause deployment/web")
 			s.set(web(tag, "", ""), noWait)
+			s.contains(s.preview(0), "fails as not rolled out")
 			out := s.converge(1)
-			s.lacks(spec(s.get(deployments, "web")), "web:"+tag)
+			s.converge(1) // a retry
+			s.contains(spec(s.get(deployments, "web")), "web:"+tag, "paused")
 			return out
 		}
 		wantResumed := func(tag string) {
@@ -51,16 +53,16 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 		s.deploy(web("one", "", ""))
 		first := s.desiredRevision()
 
-		refused("two")
+		heldBack("two")
 		s.run(0, repairAction...)
 		wantResumed("two")
 		s.lacks(s.verify(0), "WARN")
 
-		s.shell(s.printed(refused("three"), `kubectl rollout resume .* --context admin`))
+		s.shell(s.printed(heldBack("three"), `kubectl rollout resume .* --context admin`))
 		s.converge(0)
 		wantResumed("three")
 
-		s.shell("kubectl -n NS rollout pause deployment/web")
+		heldBack("four")
 		s.rollBack(first)
 		wantResumed("one")
 	})

@@ -155,7 +155,8 @@ type world struct {
 
 func (w *world) driver() *Driver { return New(Options{Env: w.env, Mask: driver.NewMasker()}) }
 
-// describe returns the writes since the last call, the values of the ConfigMaps a and b, and the statuses of Helm's records.
+// describe returns the writes since the last call, the values of the ConfigMaps a and b and of the Deployment web, and the statuses of
+// Helm's records.
 func (w *world) describe() string {
 	var text strings.Builder
 	for _, write := range w.Writes() {
@@ -167,6 +168,9 @@ func (w *world) describe() string {
 		if live := w.Get("ConfigMap shop/" + name); live != nil {
 			fmt.Fprintf(&text, "live: %s %v\n", name, live.Object["data"])
 		}
+	}
+	if live := w.Get("Deployment shop/web"); live != nil {
+		fmt.Fprintln(&text, "paused and host:", manifest.ValueAt(live.Object, "/spec/paused"), manifest.ValueAt(live.Object, "/spec/template/spec/hostname"))
 	}
 	text.WriteString("revisions:")
 	for version := 1; version <= maxHistory; version++ {

@@ -69,3 +69,13 @@ func (d *Delivery) begin(ctx context.Context, step string, set *changeSet) error
 	}
 	return d.unit.BeginChange(ctx, announced)
 }
+
+// paused returns the Deployments whose manual pause keeps the release from their pods.
+func (s *changeSet) paused() (ids []manifest.ID) {
+	for _, w := range s.writes {
+		if w.takeover.StaysPaused {
+			ids = append(ids, w.ID)
+		}
+	}
+	return ids
+}

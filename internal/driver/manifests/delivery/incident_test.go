@@ -1,6 +1,7 @@
 package delivery_test
 
 import (
+	"context"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -37,6 +38,21 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 		f.Apply("kubectl", one)
 		byHand(f)
 	}
+	retrying := func(given func(*fixture)) func(*fixture) {
+		return func(f *fixture) {
+			given(f)
+			if f.run(reconcile, two) == nil {
+				f.t.Fatal("the first attempt has succeeded")
+			}
+			f.Edit("controller", object("apps/v1", "Deployment", "web", "status: {replicas: 4}"))
+			payloads := []driver.PublishedPayload{{Digest: "two", Files: payload(two)}}
+			if deployed := f.unit.Previous.Payloads; deployed != nil {
+				payloads = append(payloads, deployed(f.t.Context())...)
+			}
+			f.unit.Previous.Dirty = true
+			f.unit.Previous.Payloads = func(context.Context) []driver.PublishedPayload { return payloads }
+		}
+	}
 	wantPaused := func(want bool) func(*fixture) {
 		return func(f *fixture) {
 			if got := manifest.ValueAt(f.Get("Deployment shop/web").Object, "/spec/paused") == true; got != want {
@@ -45,15 +61,24 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 		}
 	}
 	runRows(t, map[string]row{
-		"a new image":        {deployed: one, given: byHand, next: two, fails: resume, says: "--reapply", omits: "commit the live values", then: wantPaused(true)},
-		"a removed field":    {deployed: one, given: byHand, next: deployment("template: {image: one}"), fails: resume},
-		"its plan":           {deployed: one, given: byHand, next: two, run: plan, plan: updated, says: "it was paused by hand"},
-		"the first delivery": {given: adopting, next: two, fails: resume},
-		"beside another edit": {deployed: one, next: two, fails: "for the other fields, commit the live values",
+		"a new image": {deployed: one, given: byHand, next: two, plan: updated, writes: applied, fails: resume, says: "--reapply", omits: stays,
+			then: wantPaused(true)},
+		"a removed field":    {deployed: one, given: byHand, next: deployment("template: {image: one}"), plan: updated, writes: applied, fails: resume},
+		"its plan":           {deployed: one, given: byHand, next: two, run: plan, plan: updated, says: "fails as not rolled out", omits: resume},
+		"the first delivery": {given: adopting, next: two, plan: updated, writes: "patch Deployment web; " + applied, fails: resume},
+		"forceConflicts": {deployed: one, settings: "forceConflicts: true", given: byHand, next: two, plan: updated, writes: applied, fails: resume,
+			then: wantPaused(true)},
+		"a drift repair": {deployed: one, given: pausedBy("kubectl-rollout", driver.Mode{Reapply: true, Preserve: true}), next: two,
+			plan: updated, writes: applied, fails: resume, then: wantPaused(true)},
+		"the old pods keep their objects": {deployed: one + a, given: byHand, next: two, plan: updated + "; destroy ConfigMap a", writes: applied, fails: resume},
+		"beside another edit": {deployed: one, next: two, fails: "commit the live values", omits: resume,
 			given: func(f *fixture) { f.Edit("kubectl-edit", deployment("paused: true, template: {image: three}")) }},
 
+		"a retry":                         {deployed: one, given: retrying(byHand), next: two, fails: resume},
+		"the retry of the first delivery": {given: retrying(adopting), next: two, fails: resume},
+
 		"a reapply": {deployed: one, given: pausedBy("kubectl-rollout", driver.Mode{Reapply: true}), next: two,
-			plan: updated, writes: applied, omits: stays, then: wantPaused(false)},
+			plan: updated, writes: "patch Deployment web; " + applied, omits: stays, then: wantPaused(false)},
 		"a rollback": {deployed: two, given: pausedBy("kubectl-rollout", driver.Mode{RolledBack: true}), next: one,
 			plan: updated, writes: "patch Deployment web; " + applied, says: "takes back: .spec.paused", then: wantPaused(false)},
 
