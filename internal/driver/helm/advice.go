@@ -86,7 +86,7 @@ func (a advisor) manualRevision() []string {
 		advice = ""
 	}
 	outcome := "undoes it"
-	if a.preview.conflicts != nil { // only a drift check gets this far
+	if a.preview.conflicts != nil || a.preview.undoesRollback != nil { // a deployment does not get this far
 		outcome = "fails with a conflict"
 	}
 	return []string{fmt.Sprintf("revision %d of %s was made outside gitopsctr, as by helm rollback or helm upgrade, "+

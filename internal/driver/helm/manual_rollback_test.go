@@ -96,7 +96,10 @@ func TestUndoingAHelmRollbackIsAConflict(t *testing.T) {
 	})
 	t.Run("plan", func(t *testing.T) {
 		runScenarios(t, planning, map[string]scenario{
-			"the next change": {given: withdrawn, chart: webTwo + aOne, want: append([]string{"fails anyway", "!--reapply"}, conflict...)},
+			"the next change": {given: withdrawn, chart: webTwo + aOne, want: []string{"WARN    the deployment will stop", "removed the image app:2",
+				"if this is the fix", "review: update Deployment shop/web", "!--reapply", "!undoes it"}},
+			"beside another conflict": {given: then(withdrawn, edited("kubectl-edit", workload("web", "app:9"))), chart: webTwo,
+				want: []string{"error: apply Deployment shop/web", "fails anyway"}},
 		})
 	})
 	t.Run("drift check", func(t *testing.T) {
