@@ -1,0 +1,29 @@
+package markdown
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/remedy"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+func TestRetryOfAUnitThatNeedsAReapply(t *testing.T) {
+	t.Parallel()
+	reapplying := func(unit string) report.UnitResult {
+		return report.UnitResult{Unit: "api", Outcome: report.Failed, Remedies: []remedy.Remedy{{Operation: remedy.Reapply, Environment: "dev", Name: unit}}}
+	}
+	for name, c := range map[string]struct {
+		units []report.UnitResult
+		want  string
+	}{
+		"alone":                     {[]report.UnitResult{reapplying("api")}, "or reapply `api`."},
+		"beside another failure":    {[]report.UnitResult{reapplying("api"), {Unit: "db", Outcome: report.Failed}}, "or run the job again."},
+		"a reapply of its producer": {[]report.UnitResult{reapplying("image")}, "or run the job again."},
+	} {
+		run := report.Run{Operation: report.OpConverge, Environment: "dev", Result: report.RunFailed, Units: c.units}
+		if page := JobSummary(Options{}, Result(run, Options{})); !strings.Contains(page, c.want) || !strings.Contains(page, "--reapply") {
+			t.Errorf("%s: want %q and the command of the reapply in:\n%s", name, c.want, page)
+		}
+	}
+}
