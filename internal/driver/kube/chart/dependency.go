@@ -38,10 +38,10 @@ const localScheme = "file://"
 // from r.Charts. It returns the remote ones that r.Charts lacks. chain lists the directories from the top chart down to c, to
 // detect cycles.
 func (r Request) addDependencies(c *chart.Chart, chain []string) (missing []Dependency, err error) {
-	vendored := slices.Clone(c.Dependencies())
+	subcharts := slices.Clone(c.Dependencies())
 	added := map[Dependency]bool{} // one chart may have several aliases
 	for i, wanted := range c.Metadata.Dependencies {
-		if slices.ContainsFunc(vendored, func(d *chart.Chart) bool { return d.Name() == wanted.Name }) {
+		if isVendored(wanted, c.Metadata.Dependencies, subcharts) {
 			continue
 		}
 		d := Dependency{Name: wanted.Name, Repository: wanted.Repository}
@@ -71,6 +71,16 @@ func (r Request) addDependencies(c *chart.Chart, chain []string) (missing []Depe
 		added[d] = true
 	}
 	return missing, nil
+}
+
+// isVendored reports whether one of the subcharts in charts/ stands for a declared dependency. As in Helm, the name decides, and a wrong
+// version is a Contradiction. The exception is a subchart that has the version of another alias, if the wanted one has a repository.
+func isVendored(wanted *chart.Dependency, declared []*chart.Dependency, subcharts []*chart.Chart) bool {
+	return slices.ContainsFunc(subcharts, func(s *chart.Chart) bool {
+		fits := func(version string) bool { return allows(version, s.Metadata.Version) }
+		servesAnotherAlias := wanted.Version != "" && !fits(wanted.Version) && slices.ContainsFunc(versionsOf(wanted.Name, declared), fits)
+		return s.Name() == wanted.Name && (!servesAnotherAlias || wanted.Repository == "")
+	})
 }
 
 // addLocal loads a file:// dependency and adds it to parent. It returns the dependency's own dependencies that must be fetched.

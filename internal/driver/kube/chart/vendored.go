@@ -57,9 +57,11 @@ func (r Request) contradictions(chain []string) (found []Contradiction) {
 	}
 	for _, wanted := range c.Metadata.Dependencies {
 		source := r.localDir(dir, wanted)
-		vendored := slices.ContainsFunc(c.Dependencies(), func(d *chart.Chart) bool { return d.Name() == wanted.Name })
-		if !vendored && source != "" && !slices.Contains(chain, source) {
-			found = append(found, r.contradictions(append(slices.Clone(chain), source))...)
+		if !parent.vendors(wanted) {
+			if source != "" && !slices.Contains(chain, source) {
+				found = append(found, r.contradictions(append(slices.Clone(chain), source))...)
+			}
+			continue
 		}
 		for _, next := range parent.contradictionsOf(wanted, source) {
 			// One chart may have several aliases, and Chart.yaml often has the same version as the lock.
@@ -79,7 +81,12 @@ type parentChart struct {
 	subcharts []subchart
 }
 
-// contradictionsOf returns those of one dependency. source is its file:// directory, or "".
+// vendors reports whether a dependency is deployed from charts/.
+func (p parentChart) vendors(wanted *chart.Dependency) bool {
+	return isVendored(wanted, p.Metadata.Dependencies, p.Dependencies())
+}
+
+// contradictionsOf returns those of one vendored dependency. source is its file:// directory, or "".
 func (p parentChart) contradictionsOf(wanted *chart.Dependency, source string) []Contradiction {
 	locked, declared := p.compareWithLock(wanted.Name), p.compareWithChartFile(wanted.Name)
 	found := slices.Concat(locked, declared)
@@ -202,7 +209,7 @@ func (p parentChart) compareWithChartFile(name string) []Contradiction {
 }
 
 // compareVersions compares the subcharts of a name with the versions that a file has for it, one for each alias. Each subchart must
-// satisfy one of the versions, and each version needs such a subchart.
+// satisfy one of the versions, and each version needs such a subchart unless it comes from its repository.
 func (p parentChart) compareVersions(name, file string, versions []string) (found []Contradiction) {
 	subcharts := p.named(name)
 	if len(subcharts) == 0 || len(versions) == 0 {
@@ -217,7 +224,10 @@ func (p parentChart) compareVersions(name, file string, versions []string) (foun
 		return found
 	}
 	for _, version := range versions {
-		if !slices.ContainsFunc(subcharts, func(s subchart) bool { return s.satisfies(version) }) {
+		comesFromRepository := slices.ContainsFunc(p.Metadata.Dependencies, func(d *chart.Dependency) bool {
+			return d.Name == name && allows(d.Version, version) && !p.vendors(d)
+		})
+		if !comesFromRepository && !slices.ContainsFunc(subcharts, func(s subchart) bool { return s.satisfies(version) }) {
 			found = append(found, p.versionContradiction(subcharts[0], file, []string{version}))
 		}
 	}

@@ -2,6 +2,8 @@ package chart
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -103,6 +105,47 @@ func TestContradictions(t *testing.T) {
 		warnings, err := CheckArchives(t.Context(), vendoringUnit(t, c.edits))
 		if got := strings.Join(warnings, "\n"); err != nil || (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: want a warning with %q, got %q and %v", name, c.want, got, err)
+		}
+	}
+}
+
+func TestTwoVersionsOfOneDependency(t *testing.T) {
+	const remote = "https://charts.example.test"
+	declaring := func(stable, canary, repository string) string {
+		return "{apiVersion: v2, name: app, version: 1.0.0, dependencies: [{name: base, alias: stable, version: '" + stable + "', repository: 'file://../base'}, " +
+			"{name: base, alias: canary, version: '" + canary + "', repository: '" + repository + "'}]}"
+	}
+	lock := "dependencies: [{name: base, version: 1.0.0, repository: 'file://../base'}, {name: base, version: 2.1.0, repository: '" + remote + "'}]"
+	for name, c := range map[string]struct {
+		edits edits
+		// want has the versions of the loaded subcharts, and those to download.
+		want   string
+		warned bool
+	}{
+		"one from a repository": {edits{"app/Chart.yaml": declaring("1.0.0", "2.0.0", remote)}, "1.0.0 [base 2.0.0]", false},
+		"with a lock":           {edits{"app/Chart.yaml": declaring("1.x", "2.x", remote), "app/Chart.lock": lock}, "1.0.0 [base 2.1.0]", false},
+		"one from a directory": {edits{"app/Chart.yaml": declaring("1.0.0", "2.0.0", "file://../next"), "next/Chart.yaml": subchartOf("base", "2.0.0")},
+			"1.0.0 2.0.0 []", false},
+		"the archive fits both":    {edits{"app/Chart.yaml": declaring("1.0.0", "1.x", remote)}, "1.0.0 []", false},
+		"the archive fits neither": {edits{"app/Chart.yaml": declaring("3.0.0", "2.0.0", remote)}, "1.0.0 []", true},
+		"one without a repository": {edits{"app/Chart.yaml": declaring("1.0.0", "2.0.0", "")}, "1.0.0 []", true},
+	} {
+		root, err := filepath.EvalSymlinks(vendoringUnit(t, c.edits).Checkout.Dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, missing := Request{Root: root, Dir: filepath.Join(root, "app")}, &MissingError{}
+		loaded, err := r.Load()
+		if err != nil && !errors.As(err, &missing) {
+			t.Fatalf("%s: %v", name, err)
+		}
+		var got string
+		for _, s := range loaded.Dependencies() {
+			got += s.Metadata.Version + " "
+		}
+		got += fmt.Sprint(missing.Charts)
+		if found := r.Contradictions(); got != c.want || (len(found) > 0) != c.warned {
+			t.Errorf("%s: want %q and a warning: %t, got %q and %q", name, c.want, c.warned, got, found)
 		}
 	}
 }
