@@ -132,7 +132,7 @@ func (o *observer) awaitDelivery(ctx context.Context, u driver.Unit) (warnings [
 			return false, &driver.Error{Op: op, Detail: at.failure() + ": " + a.state(u), Fix: "fix the cause; the manifests are published"}
 		case at == unpruned:
 			warnings = []string{a.Status.Resources.list("Argo CD has not pruned ", argoObject.isUnpruned) +
-				"; drift checks report such objects until they are deleted, for example by syncPolicy.automated.prune"}
+				"; drift checks report such objects until they are deleted, for example by syncPolicy.automated.prune; " + keepingUnpruned}
 		}
 		return at == delivered || at == unpruned, err
 	})

@@ -73,7 +73,8 @@ func TestVerdictOfTheObserver(t *testing.T) {
 
 		"not pruned":             {spec: automated, sync: "OutOfSync", objects: web + leftover, warns: "ConfigMap shop/old"},
 		"only a removal":         {spec: automated, sync: "OutOfSync", operation: syncedOld, objects: web + leftover, warns: "ConfigMap shop/old"},
-		"kept by an annotation":  {sync: "OutOfSync", objects: web + leftover, warns: "ConfigMap shop/old"},
+		"kept by an annotation":  {sync: "OutOfSync", objects: web + leftover, warns: "compare-options: IgnoreExtraneous"},
+		"kept and ignored":       {objects: web + leftover},
 		"about to be pruned":     {sync: "OutOfSync", operation: syncedOld, objects: web + leftover, fails: "not pruned: ConfigMap shop/old"},
 		"not pruned, nor synced": {spec: automated, sync: "OutOfSync", objects: unsynced + leftover, fails: "out of sync: Deployment shop/web"},
 		"not pruned, nor ready":  {spec: automated, sync: "OutOfSync", health: "Progressing", objects: web + leftover, fails: "health Progressing"},

@@ -54,7 +54,8 @@ func TestMarkersAgainstExternalPruning(t *testing.T) {
 		if _, err := d.PlanOffline(t.Context()); err != nil || got.losesData != c.losesData {
 			t.Errorf("%+v: got %v and %v", c, got.losesData, err)
 		}
-		if !strings.Contains(got.marker, "Prune=false") || strings.Contains(got.marker, flux) == spec.Get("delivery").Has("observer") {
+		namesArgoCD := strings.Contains(got.marker, "Prune=false") && strings.Contains(got.marker, "IgnoreExtraneous")
+		if !namesArgoCD || strings.Contains(got.marker, flux) == spec.Get("delivery").Has("observer") {
 			t.Errorf("%+v: got the marker %q", c, got.marker)
 		}
 	}
