@@ -3,6 +3,7 @@ package builder
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -29,9 +30,16 @@ func (e Expansion) addDelayed(view *environment.View, in *desired.Input) {
 	}
 }
 
-// mentions implements desired.Input.Mentions.
-func (b *Builder) mentions(ctx context.Context, r desired.Rendering, name string) bool {
-	return b.renderer().Mentions(ctx, r, name)
+// mayReceive implements desired.Input.MayReceive.
+func (b *Builder) mayReceive(ctx context.Context, r desired.Rendering, namespace, name string) bool {
+	return b.renderer().MayReceive(ctx, r, namespace, name)
+}
+
+// unpublished returns the value of desired.Input.Unpublished.
+func (e Expansion) unpublished(ctx context.Context, view *environment.View) func() []*desired.Declaration {
+	return sync.OnceValue(func() []*desired.Declaration {
+		return e.builder.renderer().Unpublished(ctx, view, e.Documents.Revision)
+	})
 }
 
 // undelayed returns the value of desired.Input.Undelayed. A rollback waits for no dependency, and a candidate that is only inspected has

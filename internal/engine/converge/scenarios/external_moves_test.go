@@ -16,6 +16,8 @@ func TestAGiverIsNotPublishedWithoutItsReceiver(t *testing.T) {
 		cycle   = "set dev/migrate spec.dependsOn [web]; set dev/jobs spec.dependsOn [migrate]; release migrate v2; "
 		reads   = "set dev/jobs spec.materialize {type: helm, releaseName: jobs, namespace: shop, " +
 			"values: {schema: {fromReceipt: {unit: migrate, pointer: /outputs/release}}}}; release migrate v2; "
+		hold     = "hold -e dev --unit jobs --reason test; "
+		leftOut  = "Deployment worker may move to jobs, which this run leaves out"
 		plan     = "plan -e dev --source-revision HEAD"
 		rollback = "rollback -e dev --to ${good} --reason test --converge --yes"
 	)
@@ -32,6 +34,44 @@ func TestAGiverIsNotPublishedWithoutItsReceiver(t *testing.T) {
 		}, {
 			Name: "and waits for a value", Given: reads + broken + "; ! " + convergeDev + "; live dev/migrate v2",
 			Blocks: convergeDev, Says: "Deployment worker may move to jobs", Then: unmoved, Allows: fixed,
+		}, {
+			Name: "and builds the name from parts",
+			Given: "release web v1+shop-mail-worker; deploy dev; release web v2; release jobs invalid; write modules/jobs/values.yaml {a: shop, b: mail}\n" +
+				"write modules/jobs/new.yaml name: {{ .Values.a }}-{{ .Values.b }}-worker; push",
+			Blocks: convergeDev, Says: "Deployment shop-mail-worker may move to jobs", Then: "published dev/web v1+shop-mail-worker", Allows: fixed,
+		}, {
+			Name: "the receiver is not selected", Given: move,
+			Blocks: convergeDev + " --unit web", Says: leftOut + "…both in one run", Then: unmoved,
+			Allows: convergeDev + " --unit web --unit jobs; " + moved,
+		}, {
+			Name: "so it goes first", Given: move,
+			Refuses: plan + " --unit web", Says: leftOut,
+			Allows: convergeDev + " --unit jobs; " + convergeDev + " --unit web; " + moved,
+		}, {
+			Name: "it is new", Given: "release web v2; manifests dev/mail; release mail v1+worker; push",
+			Blocks: convergeDev + " --unit web", Says: "Deployment worker may move to mail", Then: unmoved,
+			Allows: convergeDev + "; published dev/web v2; published dev/mail v1+worker",
+		}, {
+			Name: "it is on hold", Given: hold + move,
+			Blocks: convergeDev, Says: leftOut + "…lift its hold", Then: unmoved,
+			Allows: "lift-hold -e dev; " + convergeDev + "; " + moved,
+		}, {
+			Name:     "a held Unit that had the name before",
+			Given:    "write modules/jobs/old.yaml host: worker; deploy dev; " + hold + "release web v2; release jobs v2; push",
+			Succeeds: convergeDev + " --unit web", Then: "published dev/web v2; published dev/jobs v1",
+		}, {
+			Name: "an unselected Unit without the name", Given: "release web v2; release jobs v2; push",
+			Succeeds: convergeDev + " --unit web", Then: "published dev/web v2; published dev/jobs v1",
+		}, {
+			Name: "the receiver is not promoted",
+			Given: "manifests prod/web; manifests prod/jobs; release web v1+worker; set dev spec.promotionPolicy.minimumEvidence materialized; " +
+				"set prod spec.policy.promote proven; ship; " + move + "; deploy dev",
+			Blocks: "promote -e prod --converge --yes --unit web", Says: leftOut, Then: "published prod/web v1+worker",
+			Allows: "promote -e prod --converge --yes; published prod/web v2; published prod/jobs v2+worker",
+		}, {
+			Name: "the run is gated", Given: "gate dev; " + move,
+			Blocks: convergeDev + " --unit web", Says: leftOut, Then: unmoved,
+			Allows: convergeDev + "; accept dev; " + moved,
 		}, {
 			Name: "a broken Unit that does not name the object", Given: "release web v2; release jobs invalid; push",
 			Blocks: convergeDev, Says: "the release is invalid", Then: "published dev/web v2", Allows: fixed,

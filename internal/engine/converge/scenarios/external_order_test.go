@@ -39,13 +39,19 @@ func (r inventoryRenderer) Materialize(ctx context.Context, request driver.Rende
 	return payload, nil
 }
 
+// An adopter is a driver whose unpublished documents count as receivers of objects. A build calls no method of its Adopter.
+type adopter struct {
+	argoCD
+	driver.Adopter
+}
+
 func orderSteps() map[string]enginetest.Step {
 	steps := maps.Clone(externalSteps)
 	steps["inventories"] = func(w *enginetest.World, _ string) {
 		w.Configure = func(c *engine.Config) {
 			const kind = "KubernetesManifests"
 			renderer := inventoryRenderer{c.Drivers[kind], c.Drivers.Materializer(kind)}
-			c.Drivers[kind] = argoCD{renderer, renderer, true}
+			c.Drivers[kind] = adopter{argoCD: argoCD{renderer, renderer, true}}
 		}
 	}
 	// published ENV/UNIT RELEASE asserts the manifests that a controller finds on the desired branch, or "none".
