@@ -60,7 +60,7 @@ const (
 	keep      = "helm.sh/resource-policy: keep"
 )
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func byHand(revision *release.Release) *release.Release {
 type files map[string]string
 
 // unitOf returns the Unit with a chart of one template, and with further fields in its spec.
-func unitOf(t *testing.T, template, fields string, more ...files) driver.Unit {
+func unitOf(t testing.TB, template, fields string, more ...files) driver.Unit {
 	t.Helper()
 	root := t.TempDir()
 	for _, set := range append([]files{{"Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}", "templates/all.yaml": template}}, more...) {
@@ -106,7 +106,7 @@ func unitOf(t *testing.T, template, fields string, more ...files) driver.Unit {
 }
 
 // specOf returns the spec of the Unit, with further or other fields.
-func specOf(t *testing.T, fields string) *document.Node {
+func specOf(t testing.TB, fields string) *document.Node {
 	t.Helper()
 	n := decode(t, "{source: {path: chart}, releaseName: web, namespace: shop, cluster: {kubeContext: test}, wait: false, timeoutSeconds: 60, deletionPolicy: delete}")
 	for _, f := range decode(t, "{"+fields+"}").Fields() {

@@ -1,7 +1,10 @@
 package helm
 
 import (
+	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	release "helm.sh/helm/v4/pkg/release/v1"
 
@@ -110,4 +113,42 @@ func TestVerifyPatches(t *testing.T) {
 		"a hidden object is no error": {given: given(deployed(bOnce, patching("b", "blue")), byOperator), chart: bOnce, fields: patching("b", "blue"),
 			want: []string{unmatchedWarning}},
 	})
+}
+
+// BenchmarkPlanWithPatches compares the plans of a chart with 100 and with 10 patches that each add a field. A
+// ratio over 10 is worse than linear.
+func BenchmarkPlanWithPatches(b *testing.B) {
+	var chart strings.Builder
+	for i := range 5 {
+		chart.WriteString(workload(fmt.Sprint("web-", i), "app:1"))
+	}
+	for name, patch := range map[string]string{
+		"JSON Patch": "{target: {}, patch: [{op: add, path: /metadata/annotations/key-%d, value: v}]},",
+		"merge":      "{target: {}, patch: {kind: Deployment, metadata: {name: any, labels: {key-%d: v}}}},",
+		"merged list": "{target: {}, patch: {kind: Deployment, metadata: {name: any}, " +
+			"spec: {template: {spec: {containers: [{name: main, env: [{name: key-%d}]}]}}}}},",
+	} {
+		b.Run(name, func(b *testing.B) {
+			d := New(Options{Env: []string{"KUBECONFIG=" + b.TempDir() + "/missing"}, Mask: driver.NewMasker()})
+			plan := func(count int) time.Duration {
+				var patches strings.Builder
+				for i := range count {
+					fmt.Fprintf(&patches, patch, i)
+				}
+				u := unitOf(b, chart.String(), "patches: ["+patches.String()+"]")
+				start := time.Now()
+				_, err := d.Plan(b.Context(), u)
+				must(b, err)
+				return time.Since(start)
+			}
+			plan(1) // loads Kustomize's schema
+			var few, many time.Duration
+			for b.Loop() {
+				few += plan(10)
+				many += plan(100)
+			}
+			b.ReportMetric(many.Seconds()/float64(b.N), "100-patches-s/op")
+			b.ReportMetric(many.Seconds()/few.Seconds(), "ratio")
+		})
+	}
 }

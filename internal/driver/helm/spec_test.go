@@ -44,7 +44,7 @@ func TestSpecChecks(t *testing.T) {
 	}
 }
 
-func decode(t *testing.T, text string) *document.Node {
+func decode(t testing.TB, text string) *document.Node {
 	t.Helper()
 	n, err := document.Decode("spec.yaml", []byte(text))
 	if err != nil {

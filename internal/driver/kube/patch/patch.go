@@ -98,17 +98,33 @@ var loadSchema = sync.OnceValue(openapi.Schema)
 
 // Apply applies patches in order to a stream of manifests. For selection, an object without a namespace has the given one. The objects that
 // no patch selects keep their form. Apply is safe for concurrent use.
-func Apply(patches []Patch, manifests, namespace string) (result Result, _ error) {
+func Apply(patches []Patch, manifests, namespace string) (Result, error) {
+	if result, err := (&stream{namespace: namespace, combines: true}).run(patches, manifests); err == nil {
+		return result, nil
+	}
+	return (&stream{namespace: namespace}).run(patches, manifests) // only single patches show which one has failed
+}
+
+// A stream holds the objects while they are patched.
+type stream struct {
+	namespace string
+	// combines is set if consecutive patches of an object are applied together; see combine.go.
+	combines bool
+	objects  []*object
+}
+
+// run is Apply for an empty stream.
+func (s *stream) run(patches []Patch, manifests string) (result Result, _ error) {
 	loadSchema()
 	reader := kio.ByteReader{Reader: strings.NewReader(manifests), OmitReaderAnnotations: true}
 	nodes, err := reader.Read()
 	if err != nil {
 		return result, err
 	}
-	s := &stream{namespace: namespace}
 	for _, node := range nodes {
 		r := &resource.Resource{RNode: *node}
-		s.objects = append(s.objects, &object{Resource: r, original: idOf(r, namespace)})
+		id := idOf(r, s.namespace)
+		s.objects = append(s.objects, &object{Resource: r, namespace: s.namespace, original: id, current: id})
 	}
 	for i, p := range patches {
 		matched, err := s.apply(p)
@@ -124,35 +140,35 @@ func Apply(patches []Patch, manifests, namespace string) (result Result, _ error
 	return result, err
 }
 
-// A stream holds the objects while they are patched.
-type stream struct {
-	namespace string
-	objects   []*object
+// catchPanic turns a panic into an error. Kustomize panics on some malformed objects, and its message may quote them.
+func catchPanic(err *error) {
+	if recover() != nil {
+		*err = errors.New("Kustomize cannot read one of its objects")
+	}
 }
 
 // apply applies one patch, and reports whether each of its parts has selected an object.
 func (s *stream) apply(p Patch) (matched bool, err error) {
-	defer func() {
-		if recover() != nil { // Kustomize panics on some malformed objects, and its message may quote them
-			err = errors.New("Kustomize cannot read one of its objects")
-		}
-	}()
+	defer catchPanic(&err)
 	parts, err := p.parts(s.namespace)
 	if err != nil {
 		return false, err
 	}
 	matched = true
 	for _, part := range parts {
-		transformer, err := transformerOf(part.Patch)
+		next, err := newStep(part.Patch)
 		if err != nil {
 			return false, err
+		}
+		if !s.combines {
+			next.form = standalone
 		}
 		selected, err := s.selectedBy(part.Target)
 		if err != nil {
 			return false, fmt.Errorf("its target is invalid: %w", err)
 		}
 		for _, obj := range selected {
-			if err := obj.transform(transformer); err != nil {
+			if err := obj.add(next); err != nil {
 				return false, fmt.Errorf("it does not fit %s %s: %w", obj.original.Kind, obj.original.Name, err)
 			}
 		}
@@ -172,9 +188,14 @@ func (s *stream) selectedBy(target *types.Selector) (selected []*object, _ error
 		return patterns.MatchGvk(id.Gvk) && patterns.MatchName(id.Name) && patterns.MatchNamespace(id.EffectiveNamespace())
 	}
 	for _, obj := range s.objects {
-		isRenamedMatch := obj.isPatched && matches(idOf(obj.Resource, s.namespace))
+		isRenamedMatch := obj.current != obj.original && matches(obj.current)
 		if !matches(obj.original) && !isRenamedMatch {
 			continue
+		}
+		if obj.pending.affects(target) {
+			if err := obj.flush(); err != nil {
+				return nil, err
+			}
 		}
 		hasLabels, labelErr := obj.MatchesLabelSelector(target.LabelSelector)
 		hasAnnotations, annotationErr := obj.MatchesAnnotationSelector(target.AnnotationSelector)
@@ -189,9 +210,13 @@ func (s *stream) selectedBy(target *types.Selector) (selected []*object, _ error
 }
 
 // encode returns the objects as YAML. The patched ones are written as a Kustomize build does, which quotes a string such as "no".
-func (s *stream) encode() (string, error) {
+func (s *stream) encode() (_ string, err error) {
+	defer catchPanic(&err)
 	var documents []string
 	for _, obj := range s.objects {
+		if err := obj.flush(); err != nil {
+			return "", err
+		}
 		text, err := obj.encode()
 		if err != nil {
 			return "", err
@@ -204,14 +229,52 @@ func (s *stream) encode() (string, error) {
 // An object is one document of a stream.
 type object struct {
 	*resource.Resource
-	// original is its identity before any patch.
-	original  resid.ResId
-	isPatched bool
+	// namespace is the default. original is the identity before any patch, and current that after the last one.
+	namespace         string
+	original, current resid.ResId
+	isPatched         bool
+	// form is that of the last step. pending has the steps that are yet to be applied, or is nil.
+	form    form
+	pending *step
 }
 
 // idOf returns the identity of an object or a strategic merge patch. namespace is the default, which a cluster-scoped kind ignores.
 func idOf(r *resource.Resource, namespace string) resid.ResId {
 	return resid.NewResIdWithNamespace(r.GetGvk(), r.GetName(), cmp.Or(r.GetNamespace(), namespace))
+}
+
+// add applies a step, or leaves it pending. The first step of a form is applied at once, because Kustomize then also rewrites fields that
+// the step does not name, such as nulls.
+func (o *object) add(next *step) error {
+	continues := next.form != standalone && next.form == o.form
+	if continues && o.pending != nil {
+		schema := openapi.SchemaForResourceType(o.current.AsTypeMeta())
+		if both := o.pending.then(next, schema); both != nil {
+			o.pending = both
+			return nil
+		}
+	}
+	if err := o.flush(); err != nil {
+		return err
+	}
+	o.form, o.pending = next.form, next
+	if continues {
+		return nil
+	}
+	return o.flush()
+}
+
+// flush applies the pending steps.
+func (o *object) flush() error {
+	if o.pending == nil {
+		return nil
+	}
+	transformer, err := o.pending.compile()
+	if err != nil {
+		return err
+	}
+	o.pending = nil
+	return o.transform(transformer)
 }
 
 // transform patches the object. Before the first patch it reads the object as Helm does, because Kustomize takes the booleans no and
@@ -230,6 +293,7 @@ func (o *object) transform(transformer resmap.Transformer) error {
 	if o.GetName() == "" { // Helm would quote the malformed metadata
 		return errors.New("the object would have no name")
 	}
+	o.current = idOf(o.Resource, o.namespace)
 	return nil
 }
 
