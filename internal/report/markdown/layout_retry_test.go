@@ -11,7 +11,8 @@ import (
 func TestRetryOfAUnitThatNeedsAReapply(t *testing.T) {
 	t.Parallel()
 	reapplying := func(unit string) report.UnitResult {
-		return report.UnitResult{Unit: "api", Outcome: report.Failed, Remedies: []remedy.Remedy{{Operation: remedy.Reapply, Environment: "dev", Name: unit}}}
+		return report.UnitResult{Unit: "api", Outcome: report.Failed, Retry: report.RetryRoutinely,
+			Remedies: []remedy.Remedy{{Operation: remedy.Reapply, Environment: "dev", Name: unit}}}
 	}
 	for name, c := range map[string]struct {
 		units []report.UnitResult
@@ -22,7 +23,11 @@ func TestRetryOfAUnitThatNeedsAReapply(t *testing.T) {
 		"a reapply of its producer": {[]report.UnitResult{reapplying("image")}, "or run the job again."},
 	} {
 		run := report.Run{Operation: report.OpConverge, Environment: "dev", Result: report.RunFailed, Units: c.units}
-		if page := JobSummary(Options{}, Result(run, Options{})); !strings.Contains(page, c.want) || !strings.Contains(page, "--reapply") {
+		page := JobSummary(Options{}, Result(run, Options{}))
+		if name == "alone" && strings.Contains(page, "can undo a fix") {
+			t.Errorf("no routine run overrides a conflict:\n%s", page)
+		}
+		if !strings.Contains(page, c.want) || !strings.Contains(page, "--reapply") {
 			t.Errorf("%s: want %q and the command of the reapply in:\n%s", name, c.want, page)
 		}
 	}
