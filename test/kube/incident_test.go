@@ -42,7 +42,7 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 			s.set(web(tag, "", ""), noWait)
 			s.contains(s.preview(0), "fails as not rolled out")
 			out := s.converge(1)
-			s.converge(1) // a retry
+			s.lacks(out+s.converge(1), "gitopsctr rollback") // the retry fails too
 			s.contains(spec(s.get(deployments, "web")), "web:"+tag, "paused")
 			return out
 		}

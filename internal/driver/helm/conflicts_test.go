@@ -1,6 +1,7 @@
 package helm
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -38,6 +39,9 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 		return func(w *world) {
 			_, err := w.driver().Reconcile(w.t.Context(), unitOf(w.t, chart, ""))
 			wantError(w.t, err, resume)
+			if !errors.Is(err, driver.ErrPreexisting) {
+				w.t.Error("the failure would offer a rollback, which resumes the stopped release")
+			}
 		}
 	}
 	pausedByHook := func(w *world) {
@@ -58,7 +62,7 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 			"with a wait":       {given: given(first, byHand), chart: two, fields: "wait: true", want: fails()},
 			"forceConflicts":    {given: given(first, byHand), chart: two, fields: "forceConflicts: true", want: fails()},
 			"a drift repair":    {given: given(first, byHand), chart: two, unit: with(repair), want: fails()},
-			"rollbackOnFailure": {given: given(first, byHand), chart: two, fields: undoing, want: fails("is not rolled back")},
+			"rollbackOnFailure": {given: given(first, byHand), chart: two, fields: undoing, want: fails("is not rolled back, because a resume")},
 			"a post hook":       {given: given(first, byHand), chart: two + failsLate, want: fails("!wrote: apply ServiceAccount")},
 			"a pause during the upgrade": {given: given(first, pausedByHook), chart: two + failsLate, fields: undoing,
 				want: []string{originalError, "paused and host: true one", "has failed too: helm rollback", "paused by hand", "!--reapply"}},

@@ -2,6 +2,7 @@ package delivery_test
 
 import (
 	"context"
+	"errors"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -41,8 +42,8 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 	retrying := func(given func(*fixture)) func(*fixture) {
 		return func(f *fixture) {
 			given(f)
-			if f.run(reconcile, two) == nil {
-				f.t.Fatal("the first attempt has succeeded")
+			if err := f.run(reconcile, two); !errors.Is(err, driver.ErrPreexisting) {
+				f.t.Fatalf("want a failure that offers no rollback to the stopped release, got %v", err)
 			}
 			f.Edit("controller", object("apps/v1", "Deployment", "web", "status: {replicas: 4}"))
 			payloads := []driver.PublishedPayload{{Digest: "two", Files: payload(two)}}
