@@ -67,8 +67,9 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 			"a pause during the upgrade": {given: given(first, pausedByHook), chart: two + failsLate, fields: undoing,
 				want: []string{originalError, "paused and host: true one", "has failed too: helm rollback", "paused by hand", "!--reapply"}},
 
-			"a retry":                  {given: given(first, byHand, heldBack(two)), chart: two, want: fails()},
-			"a retry after the resume": {given: given(first, byHand, heldBack(two), edited("kubectl-rollout", deployment("paused: false"))), chart: two, want: []string{"paused and host: false two"}},
+			"a retry": {given: given(first, byHand, heldBack(two)), chart: two, want: fails()},
+			"a retry after the resume": {given: given(first, byHand, heldBack(two), edited("kubectl-rollout", deployment("paused: false"))),
+				chart: two, want: []string{"paused and host: false two"}},
 			"the retry of a revert that some pods lack": {chart: two, want: fails(),
 				given: given(refusesHooks, deployed(two, ""), failedWith(one+failsLate, ""), byHand, heldBack(two), updatedPods("3"))},
 			"the retry of a revert that all pods have": {given: given(first, byHand, heldBack(two), heldBack(one), updatedPods("4")), chart: one,
@@ -77,9 +78,11 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 
 			"a reapply":                   {given: given(first, byHand), chart: two, unit: with(asReapply), want: []string{"paused and host: false two", "!" + stays}},
 			"a reapply after the failure": {given: given(first, byHand, heldBack(two)), chart: two, unit: with(asReapply), want: []string{"paused and host: false two"}},
-			"a rollback":                  {given: given(first, deployed(two, ""), byHand), chart: one, unit: with(rolledBack), want: []string{"paused and host: false one", "!" + stays}},
-			"a controller's pause":        {given: given(first, edited("canary-controller", deployment("paused: true"))), chart: two, want: []string{stays, "paused and host: true two"}},
-			"the same template":           {given: given(first, byHand), chart: one + aOne, want: []string{stays, "paused and host: true one"}},
+			"a rollback": {given: given(first, deployed(two, ""), byHand), chart: one, unit: with(rolledBack),
+				want: []string{"paused and host: false one", "!" + stays}},
+			"a controller's pause": {given: given(first, edited("canary-controller", deployment("paused: true"))), chart: two,
+				want: []string{stays, "paused and host: true two"}},
+			"the same template": {given: given(first, byHand), chart: one + aOne, want: []string{stays, "paused and host: true one"}},
 		})
 	})
 	t.Run("plan", func(t *testing.T) {

@@ -102,6 +102,7 @@ func TestCombinedPatchesHaveTheResultOfSingleOnes(t *testing.T) {
 // The allocations stand in for the time. The test is not parallel, because they are counted for the whole process.
 func TestTheCostOfPatchesIsLinear(t *testing.T) {
 	const merge, pod = "{kind: Deployment, metadata: {name: any", "/spec/template/spec"
+	deployment := manifestOf("apps/v1 Deployment", "name: a", "spec: {template: {spec: {containers: [{name: main, env: []}]}}}")
 	for _, patch := range []string{
 		"[{op: add, path: /metadata/annotations/key-%d, value: v}]",
 		"[{op: add, path: " + pod + "/containers/0/env/-, value: {name: key-%d}}]",
@@ -114,7 +115,7 @@ func TestTheCostOfPatchesIsLinear(t *testing.T) {
 				fmt.Fprintf(&patches, "{target: {}, patch: "+patch+"},", i)
 			}
 			return testing.AllocsPerRun(1, func() {
-				if _, err := apply(t, patches.String(), manifestOf("apps/v1 Deployment", "name: a", "spec: {template: {spec: {containers: [{name: main, env: []}]}}}")); err != nil {
+				if _, err := apply(t, patches.String(), deployment); err != nil {
 					t.Fatal(err)
 				}
 			})
