@@ -57,6 +57,50 @@ func TestToolThatNothingChoseTakesOverNoState(t *testing.T) {
 	}
 }
 
+// The job has both products, each of which fails with its name once it runs.
+func TestOwnerOfTheStateRuns(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ name, fields, deployedBy, lockOf, want string }{
+		{name: "a new Unit", want: "terraform"},
+		{name: "a Receipt", deployedBy: "tofu 1.5.0", want: "tofu"},
+		{name: "a lock file", lockOf: "opentofu", want: "tofu"},
+		{name: "a Receipt beside an old lock file", deployedBy: "tofu 1.5.0", lockOf: "terraform", want: "tofu"},
+		{name: "a choice", fields: "tool: terraform, ", deployedBy: "tofu 1.5.0", want: "terraform"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			bin := t.TempDir()
+			program(t, bin, "tofu", "tofu", "1.5.0")
+			program(t, bin, "terraform", "terraform", "1.5.0")
+			d := terraform.New(terraform.Options{Env: []string{"PATH=" + bin, "HOME=" + t.TempDir()}})
+			f := newFixture(t, map[string]string{"main.tf": backendBlock, ".terraform.lock.hcl": `provider "registry.` + test.lockOf + `.test/acme/x" {}`})
+			for _, call := range []driverCall{errorOf((*terraform.Driver).Plan), errorOf((*terraform.Driver).Reconcile), errorOf((*terraform.Driver).Verify)} {
+				u := f.with("{" + test.fields + "backend: {}, variables: {}, observeOutputs: []}")
+				u.Previous.Tool = test.deployedBy
+				if err := call(t.Context(), d, u); err == nil || !strings.Contains(err.Error(), "I am "+test.want) {
+					t.Errorf("want %s to run, got %v", test.want, err)
+				}
+			}
+		})
+	}
+}
+
+// Terragrunt itself prefers OpenTofu, which here fails once it runs.
+func TestOwnerOfTheStateRunsInTerragrunt(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	bin := t.TempDir()
+	program(t, bin, "tofu", "tofu", "1.5.0")
+	path, _ := driver.Lookup(baseEnv(), "PATH")
+	needProgram(t, "terraform")
+	d := terraform.New(terraform.Options{Env: append(baseEnv(), "PATH="+bin+string(filepath.ListSeparator)+path)})
+	u := newTerragruntFixture(t, "").with(terragruntSpec)
+	u.Previous.Tool = "terraform 1.5.0"
+	if _, err := d.Plan(t.Context(), u); err != nil {
+		t.Errorf("want Terraform to run, got %v", err)
+	}
+}
+
 // A driverCall is a method of the driver without its result.
 type driverCall func(context.Context, *terraform.Driver, driver.Unit) error
 
