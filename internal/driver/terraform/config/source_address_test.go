@@ -14,6 +14,8 @@ func TestSourceAddress(t *testing.T) {
 			"git::https://u:token@git.test/m//a/b?ref=abc", "git::https://git.test/m//a/b?ref=main"},
 		{"git@git.test:acme/m.git//a?sshkey=key&ref=v1", "git@git.test:acme/m.git?sshkey=key&ref=v1",
 			"git@git.test:acme/m.git//a?sshkey=key&ref=abc", "git@git.test:acme/m.git//a?ref=v1"},
+		{"oci://images.test/m?tag=1", "oci://images.test/m?tag=1", "oci://images.test/m?tag=1&ref=abc", "oci://images.test/m?tag=1"},
+		{"oci://images.test/m?digest=d", "oci://images.test/m?digest=d", "oci://images.test/m?digest=d&ref=abc", "oci://images.test/m?digest=d"},
 		{"git::file:///srv/m//a", "git::file:///srv/m", "git::file:///srv/m//a?ref=abc", "git::file:///srv/m//a"},
 		{"https://files.test/m.zip?version=2&signature=a//b", "https://files.test/m.zip?version=2&signature=a//b",
 			"https://files.test/m.zip?version=2&signature=a//b&ref=abc", "https://files.test/m.zip?version=2"},

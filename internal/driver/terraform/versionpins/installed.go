@@ -48,6 +48,7 @@ func (w Workdir) remoteModules(download *tgrun.Download) (map[string]remoteModul
 		switch caller := entry.CallerKey(); {
 		case path == driver.RootModule:
 			m.source, m.Commit = download.Source, checkedOut(download.Top(w.Dir))
+			m.constraint = download.Constraint
 			m.isExact = exactRegistrySource.MatchString(m.source)
 		case m.fromRegistry:
 			if constraints[caller] == nil {

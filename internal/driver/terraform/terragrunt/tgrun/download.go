@@ -17,6 +17,8 @@ import (
 type Download struct {
 	// Source is terraform.source. It may hold a token.
 	Source string
+	// Constraint is terraform.version, or "".
+	Constraint string
 
 	unitDir   string
 	generated []string
@@ -32,7 +34,8 @@ func (c Config) Download() *Download {
 	if isLocal || c.hasHook("before_hook", "init") || c.hasHook("after_hook", "init-from-module") {
 		return nil
 	}
-	d := &Download{Source: source, unitDir: c.unit.dir, generated: []string{path.Clean(c.root.Path("remote_state", "generate", "path").Str())}}
+	d := &Download{Source: source, Constraint: c.root.Path("terraform", "version").Str(), unitDir: c.unit.dir,
+		generated: []string{path.Clean(c.root.Path("remote_state", "generate", "path").Str())}}
 	for _, block := range c.root.Get("generate").Fields() {
 		d.generated = append(d.generated, path.Clean(block.Value.Get("path").Str()))
 	}

@@ -24,3 +24,14 @@ func TestHookBeforeTheEndOfInitHidesTheDownload(t *testing.T) {
 		}
 	}
 }
+
+func TestDownloadHasItsConstraint(t *testing.T) {
+	t.Parallel()
+	root, err := document.Decode("rendered.yaml", []byte("terraform: {source: 'tfr://modules.test/acme/db/aws', version: '~> 5.0'}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := (Config{unit: &Unit{dir: t.TempDir()}, root: root}).Download().Constraint; got != "~> 5.0" {
+		t.Errorf("want the value of terraform.version, got %q", got)
+	}
+}
