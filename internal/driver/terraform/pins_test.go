@@ -147,6 +147,26 @@ func TestPinnedModules(t *testing.T) {
 	})
 }
 
+func TestPinnedModuleWhoseSourceNeedsTheVariablesOfInit(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	repository := newModuleRepository(t)
+	const flags = `-lock=false -var 'note=a b' -var-file="the ref.tfvars"`
+	for tool, ref := range map[string]string{openTofu.path(t): "${var.ref}", hosttest.Tool(t, "terraform"): "main"} { // an older get has no variables
+		env := []string{"TF_CLI_ARGS_init=" + flags, "TF_CLI_ARGS_plan=" + flags}
+		if ref != "main" {
+			env = append(env, "TF_CLI_ARGS_show=-var=ref=main")
+		}
+		d := driverWithSettings(t, tool, "", env...)
+		plan := func(pins records.Versions) pinnedPlan {
+			f := rootCalling(t, "variable \"ref\" {}\nvariable \"note\" {}\n"+strings.Replace(repository.call("m"), "ref=main", "ref="+ref, 1), "m")
+			f.write(map[string]string{"the ref.tfvars": `ref = "main"`})
+			return planWithPins(t, d, f.with(releaseSpec), pins)
+		}
+		plan(plan(records.Versions{}).Versions).expect(t, "one in .terraform/modules/m/server", "", "")
+	}
+}
+
 func TestConstraintFromAVariableOverrulesItsPin(t *testing.T) {
 	t.Parallel()
 	hosttest.Long(t)
