@@ -23,3 +23,24 @@ func TestPinOfACall(t *testing.T) {
 		}
 	}
 }
+
+func TestRaisedPin(t *testing.T) {
+	t.Parallel()
+	precedes := func(a, b records.ModuleVersion) bool { return a.Version < b.Version }
+	for _, tt := range []struct{ name, ownCall, pin, own, newest, want string }{
+		{"an older pin", "server", "1", "2", "3", "2"},
+		{"a newer pin", "server", "2", "1", "3", "2"},
+		{"the same module", "server", "2", "2", "3", "2"},
+		{"another call", "other", "1", "2", "3", "1"},
+		{"a source that has gone back to the pin", "server", "1", "2", "1", "1"},
+		{"a Receipt", "", "1", "2", "3", "2"},
+		{"a Receipt with the newest", "", "1", "2", "2", "2"},
+		{"a Receipt beyond the range of the call", "", "1", "3", "2", "1"},
+	} {
+		pins := Pins{Floor: map[string]records.ModuleVersion{"a": {Call: tt.ownCall, Version: tt.own}}}
+		got, raised := pins.Raised("a", records.ModuleVersion{Version: tt.pin}, records.ModuleVersion{Call: "server", Version: tt.newest}, precedes)
+		if got.Version != tt.want || raised != (tt.want != tt.pin) {
+			t.Errorf("%s: want %s, got %s and %t", tt.name, tt.want, got.Version, raised)
+		}
+	}
+}

@@ -61,18 +61,24 @@ func (r moduleRepository) call(label string) string {
 type pinnedPlan struct {
 	driver.Resolved
 	// release is the planned output of that name.
-	release string
-	err     error
+	release  string
+	warnings []string
+	err      error
 }
 
-func planWithPins(t *testing.T, d *terraform.Driver, u driver.Unit, pins records.Versions) (p pinnedPlan) {
-	u.Pins = func() (driver.Pins, error) { return driver.Pins{Versions: pins}, nil }
+func planWithPins(t *testing.T, d *terraform.Driver, u driver.Unit, pins records.Versions) pinnedPlan {
+	return planWithFloor(t, d, u, pins, records.Versions{})
+}
+
+// planWithFloor plans a Unit that runs the modules of own.
+func planWithFloor(t *testing.T, d *terraform.Driver, u driver.Unit, pins, own records.Versions) (p pinnedPlan) {
+	u.Pins = func() (driver.Pins, error) { return driver.Pins{Versions: pins, Floor: own.Modules}, nil }
 	u.OnResolved = func(r driver.Resolved) error {
 		p.Resolved = r
 		return nil
 	}
 	plan, err := d.Plan(t.Context(), u)
-	p.release, p.err = plan.Outputs.Get("release").Str(), err
+	p.release, p.warnings, p.err = plan.Outputs.Get("release").Str(), plan.Warnings, err
 	return p
 }
 
@@ -145,6 +151,31 @@ func TestPinnedModules(t *testing.T) {
 		repository.commit("four", "this is not valid")
 		plan(`"~> 5.0"`, tested.Versions).expect(t, "5.1.0+5.1.0, "+fromGit+", 5.1.0", "first second", "listed listed.disk")
 	})
+}
+
+func TestOlderPinIsRaised(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	server, repository := newModuleServer(t), newModuleRepository(t)
+	d := driverWithSettings(t, hosttest.Tool(t, "terraform"), server.settings())
+	plan := func(pins, own records.Versions) pinnedPlan {
+		calls := registryCall("listed", "server", `"~> 5.0"`) + repository.call("first") + repository.call("second")
+		return planWithFloor(t, d, rootCalling(t, calls, "listed", "first", "second").with(releaseSpec), pins, own)
+	}
+	var runs []records.Versions
+	for _, next := range []string{"two", "three"} {
+		runs = append(runs, plan(records.Versions{}, records.Versions{}).Versions)
+		server.minor.Add(1)
+		repository.commit(next, sizeVariable+" # "+next)
+	}
+	const second = "5.1.0+5.1.0, two in .terraform/modules/first/server, two in .terraform/modules/second/server"
+	for _, pin := range []int{0, 1} {
+		p := plan(runs[pin], runs[1-pin])
+		p.expect(t, second, "first listed listed.disk second", "")
+		if slices.ContainsFunc(p.Older, func(m driver.ModuleDifference) bool { return m.Raised != (pin == 0) }) {
+			t.Errorf("want only the older pins to be raised, got %+v", p.Older)
+		}
+	}
 }
 
 func TestPinnedModuleWhoseSourceNeedsTheVariablesOfInit(t *testing.T) {

@@ -24,6 +24,8 @@ type Installer struct {
 
 	// exchanges has the attempt for each module that differed from its pin, by the path of its call.
 	exchanges map[string]exchange
+	// raised has the modules of driver.Pins.Floor that have taken the place of their pins, by path.
+	raised map[string]records.ModuleVersion
 	// newestCommits has the commit that the tool has cloned for each download. It gives further calls a copy without the repository.
 	newestCommits map[string]string
 	// locksProviders is set if pins were added to the lock file.
@@ -32,7 +34,8 @@ type Installer struct {
 
 // NewInstaller returns an Installer for some pins. download is nil unless Terragrunt has downloaded the root module.
 func NewInstaller(pins driver.Pins, download *tgrun.Download) *Installer {
-	return &Installer{pins: pins, download: download, exchanges: map[string]exchange{}, newestCommits: map[string]string{}}
+	return &Installer{pins: pins, download: download, exchanges: map[string]exchange{}, raised: map[string]records.ModuleVersion{},
+		newestCommits: map[string]string{}}
 }
 
 // A Workdir is the working directory of the tool.
@@ -98,6 +101,9 @@ func (p *Installer) replaced(path string) bool {
 
 // pinOf returns the pin of an installed module. A pin that does not say which call it is for holds only if the callers have theirs.
 func (p *Installer) pinOf(path string, m remoteModule) (records.ModuleVersion, bool) {
+	if p.isRaised(path, m) {
+		return p.raised[path], true
+	}
 	pin, found := p.pins.Module(path, m.Call)
 	for caller, e := range p.exchanges {
 		if pin.Call == "" && e.failure != "" && isCaller(caller, path) {
@@ -105,12 +111,6 @@ func (p *Installer) pinOf(path string, m remoteModule) (records.ModuleVersion, b
 		}
 	}
 	return pin, found
-}
-
-// isSameModule compares an installed module with its pin. One commit can have several digests, because that of a root module leaves out
-// the files that Terragrunt adds for a unit.
-func isSameModule(m, pin records.ModuleVersion) bool {
-	return m.Version == pin.Version || (pin.Commit != "" && m.Commit == pin.Commit)
 }
 
 // Resolve describes what init has installed. It reads the modules again, because init is free to replace them.
@@ -136,9 +136,9 @@ func (p *Installer) Resolve(w Workdir) driver.Resolved {
 		pin, isPinned := p.pinOf(path, m)
 		switch {
 		case !isPinned:
-		case m.isExact || isSameModule(m.ModuleVersion, pin):
-			if p.replaced(path) && !isSameModule(e.newest, pin) {
-				r.Older = append(r.Older, driver.ModuleDifference{Path: path, Pinned: pin, Newest: e.newest})
+		case m.isExact || driver.SameModule(m.ModuleVersion, pin):
+			if p.replaced(path) && !driver.SameModule(e.newest, pin) {
+				r.Older = append(r.Older, driver.ModuleDifference{Path: path, Pinned: pin, Newest: e.newest, Raised: p.isRaised(path, m)})
 			}
 		case p.replaced(path) && m.constraint == config.ComputedConstraint: // a variable gives this run another constraint
 		default:
