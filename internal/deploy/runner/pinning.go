@@ -87,8 +87,8 @@ func (p *pinning) warnings(failed bool) (warnings []*report.Explanation) {
 		warnings = append(warnings, report.Explain("this Unit takes the newest modules in place of those that %s ran", p.choice.origin).
 			Quoting(describeMissed(missed)...))
 	}
-	if older := p.resolved.Older; len(older) > 0 && (failed || p.task.action == report.Plan) {
-		warning := report.Explain("this Unit gets the modules that %s ran, which are not the newest", p.choice.origin).Quoting(describeOlder(older)...)
+	if older := describeOlder(p.resolved.Older); len(older) > 0 && (failed || p.task.action == report.Plan) {
+		warning := report.Explain("this Unit gets the modules that %s ran, which are not the newest", p.choice.origin).Quoting(older...)
 		if retest := p.choice.retest; failed && retest != nil {
 			warning = warning.Advising("if it needs a newer one, use the operation `reapply` for `%s` in `%s`, and then promote again", retest.Name, retest.Environment)
 		}
@@ -100,8 +100,12 @@ func (p *pinning) warnings(failed bool) (warnings []*report.Explanation) {
 	return warnings
 }
 
+// describeOlder omits the raised modules, which the origin of the pins has not run.
 func describeOlder(modules []driver.ModuleDifference) (texts []string) {
 	for _, d := range modules {
+		if d.Raised {
+			continue
+		}
 		texts = append(texts, fmt.Sprintf("module %s is %s, and the newest is %s", d.Path, shortVersion(d.Pinned), shortVersion(d.Newest)))
 	}
 	return texts

@@ -32,7 +32,9 @@ type stageLedger struct {
 	release, module string
 	// byRelease and byDocument have the module of the last run of some files, and of those files with all values.
 	byRelease, byDocument map[string]string
-	held                  bool
+	// ran has the modules of all runs.
+	ran  map[string]bool
+	held bool
 }
 
 // A releaseStory draws requests, and checks the module of every run against the ledgers.
@@ -49,6 +51,7 @@ type releaseStory struct {
 }
 
 // TestLiveModulesWereTested moves a module between the releases, promotions, settings, reapplies and rollbacks of three environments.
+// Only a rollback, or the promotion of one, may take a module back.
 func TestLiveModulesWereTested(t *testing.T) {
 	t.Setenv("PATH", "")
 	pinned := map[request]int{}
@@ -60,6 +63,7 @@ func TestLiveModulesWereTested(t *testing.T) {
 			for range 40 {
 				s.step()
 			}
+			s.reapplyBehindARollback()
 		})
 	}
 	for _, r := range []request{toRelease, toReapply, toRollBack} {
@@ -72,7 +76,7 @@ func TestLiveModulesWereTested(t *testing.T) {
 func (s *releaseStory) begin() {
 	s.w.Do("environment staging; unit dev/app; var dev/app size 0")
 	for i, name := range stages {
-		s.ledgers = append(s.ledgers, stageLedger{byRelease: map[string]string{}, byDocument: map[string]string{}})
+		s.ledgers = append(s.ledgers, stageLedger{byRelease: map[string]string{}, byDocument: map[string]string{}, ran: map[string]bool{}})
 		if i == 0 {
 			continue
 		}
@@ -106,6 +110,17 @@ func (s *releaseStory) step() {
 		s.ask(toLift, stage)
 	}
 	s.ask(r, stage)
+}
+
+// reapplyBehindARollback ends a story with a sequence that random steps seldom draw.
+func (s *releaseStory) reapplyBehindARollback() {
+	s.moveModule()
+	for stage := range stages {
+		s.ask(toLift, stage)
+		s.ask(toRelease, stage)
+	}
+	s.ask(toRollBack, 1)
+	s.ask(toReapply, 2)
 }
 
 // command commits the edit of a request, and returns its command.
@@ -144,6 +159,9 @@ func (s *releaseStory) ask(r request, stage int) {
 		document := fmt.Sprint(run.Release, " ", run.Resources["size"], " ", run.Resources["input"])
 		want := s.wantedModule(r, stage, run.Release, document)
 		s.log = append(s.log, fmt.Sprintf("  %s runs %s with %s", run.Unit, document, run.Resources["module"]))
+		if isOlder(run.Resources["module"], ledger.module) && !s.mayGoBack(r, stage) {
+			s.fail("want no older module than " + ledger.module)
+		}
 		if run.Resources["module"] != want || !run.Succeeded {
 			s.fail("want a successful run with " + want)
 		}
@@ -152,6 +170,7 @@ func (s *releaseStory) ask(r request, stage int) {
 		}
 		ledger.release, ledger.module = run.Release, want
 		ledger.byRelease[run.Release], ledger.byDocument[document] = want, want
+		ledger.ran[want] = true
 		ledger.held = ledger.held || r == toRollBack
 	}
 	if findsDrift := r == toVerify && strings.Contains(s.w.Output(), "1 to update"); findsDrift && (stage > 0 || ledger.held) {
@@ -174,12 +193,28 @@ func (s *releaseStory) wantedModule(r request, stage int, release, document stri
 		return own.module
 	case stage == 0:
 		return fmt.Sprint("m", s.newest)
-	case r == toRelease, release != own.release:
-		return s.ledgers[stage-1].byRelease[release]
-	case r == toReapply:
-		return s.ledgers[stage-1].module
 	}
-	return own.module
+	tested := own.module
+	switch {
+	case r == toRelease, release != own.release:
+		tested = s.ledgers[stage-1].byRelease[release]
+	case r == toReapply:
+		tested = s.ledgers[stage-1].module
+	}
+	if isOlder(tested, own.module) && !s.mayGoBack(r, stage) {
+		return own.module
+	}
+	return tested
+}
+
+// mayGoBack reports whether a request is a rollback, or promotes one. The registry only moves forward, so only a rollback can have taken the
+// earlier stage back from a module.
+func (s *releaseStory) mayGoBack(r request, stage int) bool {
+	if r != toRelease || stage == 0 {
+		return r == toRollBack
+	}
+	source, module := s.ledgers[stage-1], s.ledgers[stage].module
+	return source.ran[module] && isOlder(source.module, module)
 }
 
 func (s *releaseStory) fail(problem string) {

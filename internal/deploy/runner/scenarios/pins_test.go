@@ -24,6 +24,8 @@ var pinSteps = map[string]enginetest.Step{
 	"reapply": enginetest.Macro("reconcile -e $1 --unit app --reapply"),
 	// forget-versions leaves only the Receipt of app, as older releases did.
 	"forget-versions": enginetest.Macro("checkout observed/$1; remove .gitopsctr/deployments/units/app.json; push; checkout main"),
+	// hide-versions keeps the rest of that record, such as the time of a rerun.
+	"hide-versions": enginetest.Macro("checkout observed/$1; replace .gitopsctr/deployments/units/app.json versions unknown; push; checkout main"),
 }
 
 const (
@@ -144,10 +146,18 @@ func TestPinsOfProvenPromotions(t *testing.T) {
 
 		gets("without records: a promotion", testedRelease+"; forget-versions dev; forget-versions prod", promote, "v2 m2 2.0.0"),
 		gets("without records: a rollback", "forget-versions prod; "+testedRelease+"; "+promote, rollBack, "v1 m1"),
-		gets("without records: a setting takes no module back", testedModule+"; "+reapply+"; offer m2 2.0.0; forget-versions prod; "+
+		gets("without records: a setting takes no module back", testedModule+"; "+reapply+"; offer m2 2.0.0; hide-versions prod; "+
 			"var prod/app size 2; deploy dev", promote+" --settings", "v1 m2"),
-		gets("without records: neither do reapplies", "forget-versions dev; forget-versions prod; offer m2 2.0.0; "+reapply+"; offer m3 3.0.0",
-			reapply, "v1 m2"),
+		gets("without records: neither do reapplies", testedModule+"; "+reapply+"; offer m2 2.0.0; forget-versions dev; hide-versions prod; "+
+			reapply+"; offer m3 3.0.0", reapply, "v1 m2"),
+		gets("without records: a setting keeps the Receipt's", "forget-versions prod; offer m2 2.0.0; var prod/app size 2; push",
+			promote+" --settings", "v1 m1 1.0.0"),
+		gets("without records: so does one in a var file", "zone prod/app a; deploy dev; "+promote+"; hide-versions prod; offer m2 2.0.0; "+
+			"zone prod/app b; push", promote+" --settings", "v1 m1"),
+		gets("without records: not after a failed change", testedModule+"; hide-versions prod; break prod/app; ! "+reapply+
+			"; mend prod/app; checkout observed/prod; replace .gitopsctr/attempts/units/app.json versions unknown; push; checkout main", converge, "v1 m3"),
+		gets("without records: so does a drift repair", "forget-versions prod; offer m2 2.0.0; drift prod/app other", converge+" --repair-drift", "v1 m1"),
+		gets("without records: a reapply follows dev", "forget-versions prod; "+testedModule, reapply, "v1 m2"),
 	).Run(t)
 }
 
@@ -185,5 +195,24 @@ func TestPinsBetweenPromotions(t *testing.T) {
 			Succeeds: "converge -e dev --yes --equal-inputs carry",
 			Then: "ran dev/net; show observed/dev; stdout Observe app; show observed/dev:units/app.yaml; stdout server: m1; " +
 				"show observed/dev:.gitopsctr/deployments/units/app.json; stdout server…m1"},
+	).Run(t)
+}
+
+func TestOnlyARollbackTakesAModuleBack(t *testing.T) {
+	// prodAhead gives prod the module m3, which dev has never run, with the same files as dev.
+	const prodAhead = "set prod spec.policy.promote head; offer m3 3.0.0; release app v2; push; " + converge + "; offer m2 2.0.0; deploy dev; offer m4 4.0.0"
+	const devRolledBack = testedRelease + "; " + promote + "; rollback -e dev --to previous --reason bad --converge --yes"
+	const newValue = "; offer m2 2.0.0; var dev/app size 2; deploy dev; offer m4 4.0.0"
+	pinTable(promotedValue,
+		gets("a promoted value", prodAhead+newValue, promote, "v2 m3"),
+		enginetest.Row{Name: "its plan does not say that dev ran the module", Given: prodAhead + newValue, Succeeds: "promote -e prod --plan",
+			Then: "omits that dev ran"},
+		gets("a reapply", prodAhead, reapply, "v2 m3"),
+		gets("a release without records", prodAhead+"; forget-versions prod; offer m2 2.0.0; release app v3; deploy dev; offer m4 4.0.0", promote, "v3 m3"),
+		gets("a newer module of dev", prodAhead+"; reapply dev; offer m5 5.0.0", reapply, "v2 m4"),
+		gets("a reapply while dev is rolled back", devRolledBack, reapply, "v2 m2"),
+		gets("the promotion of that rollback", "set prod spec.policy.promote proven; "+devRolledBack, promote+" --service app --allow-older-source", "v1 m1"),
+		gets("a release after the source went back", testedRelease+"; "+promote+"; offer m1 1.0.0; release app v3; deploy dev; offer m3 3.0.0", promote, "v3 m1"),
+		gets("reapplies after the source went back", testedRelease+"; "+promote+"; offer m1 1.0.0; reapply dev", reapply, "v2 m1"),
 	).Run(t)
 }

@@ -32,6 +32,9 @@ func offer(w *enginetest.World, arguments string) {
 	}
 }
 
+// isOlder compares two versions of the module, such as m9 and m10.
+func isOlder(a, b string) bool { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) < 0 }
+
 // install returns the Unit with the versions that it gets as variables.
 func (r moduleRegistry) install(u driver.Unit) (driver.Unit, error) {
 	pins, err := u.Pins()
@@ -46,7 +49,8 @@ func (r moduleRegistry) install(u driver.Unit) (driver.Unit, error) {
 	module := records.ModuleVersion{Call: cmp.Or(string(call), "any"), Version: r.module}
 	var resolved driver.Resolved
 	if pin, isPinned := pins.Module("server", module.Call); isPinned && pin.Version != module.Version {
-		difference := []driver.ModuleDifference{{Path: "server", Pinned: pin, Newest: module, Cause: "it is gone"}}
+		pin, raised := pins.Raised("server", pin, module, func(a, b records.ModuleVersion) bool { return isOlder(a.Version, b.Version) })
+		difference := []driver.ModuleDifference{{Path: "server", Pinned: pin, Newest: module, Raised: raised, Cause: "it is gone"}}
 		if slices.Contains(r.gone, pin.Version) {
 			resolved.Missed = difference
 		} else {
