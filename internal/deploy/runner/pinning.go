@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -106,14 +107,15 @@ func describeOlder(modules []driver.ModuleDifference) (texts []string) {
 		if d.Raised {
 			continue
 		}
-		texts = append(texts, fmt.Sprintf("module %s is %s, and the newest is %s", d.Path, shortVersion(d.Pinned), shortVersion(d.Newest)))
+		texts = append(texts, fmt.Sprintf("module %s is %s, and the newest is %s", cmp.Or(d.Source, d.Path), shortVersion(d.Pinned), shortVersion(d.Newest)))
 	}
 	return texts
 }
 
 func describeMissed(modules []driver.ModuleDifference) (texts []string) {
 	for _, d := range modules {
-		texts = append(texts, fmt.Sprintf("module %s is %s instead of %s (%s)", d.Path, shortVersion(d.Newest), shortVersion(d.Pinned), d.Cause))
+		texts = append(texts, fmt.Sprintf("module %s is %s instead of %s (%s)", cmp.Or(d.Source, d.Path), shortVersion(d.Newest),
+			shortVersion(d.Pinned), d.Cause))
 	}
 	return texts
 }

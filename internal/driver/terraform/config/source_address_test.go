@@ -27,3 +27,15 @@ func TestSourceAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestSourceThatFollowsABranch(t *testing.T) {
+	t.Parallel()
+	for source, want := range map[string]bool{
+		"git::https://git.test/m//a?depth=1&ref=main": true, "git@git.test:acme/m.git": true, "github.com/acme/m//a?ref=release-1.2": true,
+		"git::https://git.test/m?ref=v1.2.0": false, "git::https://git.test/m?ref=5227213682e0": false, "tfr://modules.test/acme/m/aws": false,
+	} {
+		if got := config.ParseSourceAddress(source).FollowsBranch(); got != want {
+			t.Errorf("%s: want %t, got %t", source, want, got)
+		}
+	}
+}

@@ -24,6 +24,8 @@ type remoteModule struct {
 	// source is the address in its call, and constraint the argument version.
 	source, constraint string
 	fromRegistry       bool
+	// isClone is set for a root module or a catalog that Terragrunt has cloned.
+	isClone bool
 	// isExact is set for a root module whose source names one version in a registry, so that it cannot move.
 	isExact bool
 }
@@ -31,7 +33,11 @@ type remoteModule struct {
 var exactRegistrySource = regexp.MustCompile(`^tfr://.*[?&]version=v?\d+\.\d+\.\d+[\w.+-]*(&|$)`)
 
 // remoteModules returns the remote modules of the working directory by the path of their calls. One that is no clone has no Commit.
-func (w Workdir) remoteModules(download *tgrun.Download) (map[string]remoteModule, error) {
+func (w Workdir) remoteModules() (map[string]remoteModule, error) {
+	download := w.Download
+	if download != nil && download.HasEarlyHook { // its digest could cover a secret
+		download = nil
+	}
 	listed, err := config.InstalledModules(w.Dir, w.DataDir)
 	if err != nil {
 		return nil, err
@@ -47,8 +53,7 @@ func (w Workdir) remoteModules(download *tgrun.Download) (map[string]remoteModul
 		m := remoteModule{ModuleVersion: records.ModuleVersion{Version: version}, source: entry.Source, fromRegistry: entry.Version != ""}
 		switch caller := entry.CallerKey(); {
 		case path == driver.RootModule:
-			m.source, m.Commit = download.Source, checkedOut(download.Top(w.Dir))
-			m.constraint = download.Constraint
+			m.source, m.constraint = download.Source, download.Constraint
 			m.isExact = exactRegistrySource.MatchString(m.source)
 		case m.fromRegistry:
 			if constraints[caller] == nil {
@@ -58,11 +63,20 @@ func (w Workdir) remoteModules(download *tgrun.Download) (map[string]remoteModul
 		default:
 			m.Commit = checkedOut(filepath.Join(w.DataDir, config.ModulesDir, path))
 		}
-		address := w.Mask.String(config.ParseSourceAddress(m.source).WithoutCredentials().String())
-		m.Call = document.Digest(document.From(map[string]string{"source": address, "version": m.constraint}))
+		m.Call = w.callOf(m.source, m.constraint)
 		modules[path] = m
 	}
 	return modules, nil
+}
+
+// nameOf returns the address of a source without credentials or secrets.
+func (w Workdir) nameOf(source string) string {
+	return w.Mask.String(config.ParseSourceAddress(source).WithoutCredentials().String())
+}
+
+// callOf returns records.ModuleVersion.Call.
+func (w Workdir) callOf(source, constraint string) string {
+	return document.Digest(document.From(map[string]string{"source": w.nameOf(source), "version": constraint}))
 }
 
 func (w Workdir) constraintsIn(dir string) map[string]string {

@@ -2,13 +2,15 @@
 // installed. The controller chooses the pins.
 //
 // Terraform has no lock file for modules, but init keeps an installed module if it has the source of its call and meets its constraint. So
-// the tool first downloads the newest modules, and those that differ from their pins are exchanged. Providers are added to the lock file.
+// the tool first downloads the newest modules, and those that differ from their pins are exchanged. Terragrunt's clones get their
+// commits as they are checked out. Providers are added to the lock file.
 package versionpins
 
 import (
 	"cmp"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -19,8 +21,10 @@ import (
 // An Installer installs the versions of driver.Unit.Pins for one session, and then checks what init has made of them.
 type Installer struct {
 	pins driver.Pins
-	// download is set if the root module is remote.
-	download *tgrun.Download
+
+	// clones has the clones of Terragrunt, by directory. cloning is held while one is added.
+	clones  map[string]clonedModule
+	cloning sync.Mutex
 
 	// exchanges has the attempt for each module that differed from its pin, by the path of its call.
 	exchanges map[string]exchange
@@ -32,9 +36,9 @@ type Installer struct {
 	locksProviders bool
 }
 
-// NewInstaller returns an Installer for some pins. download is nil unless Terragrunt has downloaded the root module.
-func NewInstaller(pins driver.Pins, download *tgrun.Download) *Installer {
-	return &Installer{pins: pins, download: download, exchanges: map[string]exchange{}, raised: map[string]records.ModuleVersion{},
+// NewInstaller returns an Installer for some pins.
+func NewInstaller(pins driver.Pins) *Installer {
+	return &Installer{pins: pins, clones: map[string]clonedModule{}, exchanges: map[string]exchange{}, raised: map[string]records.ModuleVersion{},
 		newestCommits: map[string]string{}}
 }
 
@@ -42,6 +46,8 @@ func NewInstaller(pins driver.Pins, download *tgrun.Download) *Installer {
 type Workdir struct {
 	// Dir is the root module, and DataDir the directory in which init stores its metadata.
 	Dir, DataDir string
+	// Download is set if Terragrunt has downloaded the root module.
+	Download *tgrun.Download
 	// Env is the tool's environment.
 	Env []string
 	// Tofu reports that the tool is OpenTofu.
@@ -76,7 +82,10 @@ func (p *Installer) InitFlags() []string {
 
 // installed returns the remote modules of the working directory, each with its commit if it is from Git.
 func (p *Installer) installed(w Workdir) (map[string]remoteModule, error) {
-	modules, err := w.remoteModules(p.download)
+	modules, err := w.remoteModules()
+	if err != nil {
+		return nil, err
+	}
 	downloadOf := func(m remoteModule) string { return config.ParseSourceAddress(m.source).Download().String() }
 	for path, m := range modules {
 		if m.Commit != "" && !p.replaced(path) {
@@ -90,7 +99,8 @@ func (p *Installer) installed(w Workdir) (map[string]remoteModule, error) {
 		m.Commit = cmp.Or(m.Commit, p.newestCommits[downloadOf(m)])
 		modules[path] = m
 	}
-	return modules, err
+	p.addClones(modules)
+	return modules, nil
 }
 
 // replaced reports whether a module was exchanged for its pinned version.
@@ -134,16 +144,18 @@ func (p *Installer) Resolve(w Workdir) driver.Resolved {
 		m, e := modules[path], p.exchanges[path]
 		r.Modules[path] = m.ModuleVersion
 		pin, isPinned := p.pinOf(path, m)
+		d := driver.ModuleDifference{Path: path, Source: w.cloneName(m), Pinned: pin, Newest: m.ModuleVersion, Raised: p.isRaised(path, m)}
 		switch {
 		case !isPinned:
 		case m.isExact || driver.SameModule(m.ModuleVersion, pin):
 			if p.replaced(path) && !driver.SameModule(e.newest, pin) {
-				r.Older = append(r.Older, driver.ModuleDifference{Path: path, Pinned: pin, Newest: e.newest, Raised: p.isRaised(path, m)})
+				d.Newest = e.newest
+				r.Older = append(r.Older, d)
 			}
 		case p.replaced(path) && m.constraint == config.ComputedConstraint: // a variable gives this run another constraint
 		default:
-			cause := cmp.Or(e.failure, "init has not kept it")
-			r.Missed = append(r.Missed, driver.ModuleDifference{Path: path, Pinned: pin, Newest: m.ModuleVersion, Cause: cause})
+			d.Cause = cmp.Or(e.failure, "init has not kept it")
+			r.Missed = append(r.Missed, d)
 		}
 	}
 	return r
@@ -154,6 +166,10 @@ func AfterRemoteRun(local driver.Resolved) driver.Resolved {
 	remote := driver.Resolved{Versions: records.Versions{Providers: local.Providers, Modules: maps.Clone(local.Modules)},
 		Missed: slices.Clone(local.Missed)}
 	for _, d := range local.Older {
+		if d.Source != "" { // the files from Terragrunt's clones are uploaded
+			remote.Older = append(remote.Older, d)
+			continue
+		}
 		d.Cause = "a remote run installs its own modules"
 		remote.Modules[d.Path] = d.Newest
 		remote.Missed = append(remote.Missed, d)

@@ -37,6 +37,8 @@ type stack struct {
 	generated map[string]bool
 	// templates are the directories of the repository that the stack copies.
 	templates []string
+	// catalogs holds the remote sources, by the directory that each generates.
+	catalogs map[string]string
 	// files holds the evaluation of each StackFile, the committed one first.
 	files []*evaluation
 	// opaque names the blocks whose units only Terragrunt can list.
@@ -68,7 +70,7 @@ func (r *Reader) stack(dir string, env map[string]string, ignoreDefaults bool) *
 		return s
 	}
 	s := &stack{Reader: r.withMounts(), dir: dir, env: env, ignoreDefaults: ignoreDefaults, units: map[string]*component{},
-		generated: map[string]bool{}, broken: map[string]error{}}
+		generated: map[string]bool{}, catalogs: map[string]string{}, broken: map[string]error{}}
 	s.expand(&component{dir: dir})
 	r.stacks[key] = s
 	return s
@@ -188,6 +190,7 @@ func (s *stack) mount(c *component, base string) error {
 	if inside && !isUnknown(name) && isPath {
 		return fmt.Errorf("its source %s is not in the repository", at)
 	}
+	s.catalogs[c.dir] = source
 	if _, subdirectory, ok := strings.Cut(strings.Replace(name, "://", "", 1), "//"); ok && s.exists(path.Clean(subdirectory)) {
 		// The source is remote, as in URL//units/vpc, but this repository has that directory too. The URL probably names this
 		// repository, so the directory counts as a template and not as a unit to deploy.
@@ -266,6 +269,20 @@ func (s *stack) covers(dir string) bool {
 func (r *Reader) GeneratedUnits(dir string, env map[string]string) ([]string, bool) {
 	s := r.stack(dir, env, true)
 	return keys(s.units), len(s.opaque)+len(s.broken) == 0 && !s.mayBeStale
+}
+
+// Catalogs returns the known remote sources of a generated unit and of the nested stacks that hold it.
+func (r *Reader) Catalogs(t Target) (sources []string) {
+	if !t.IsGenerated() {
+		return nil
+	}
+	catalogs := r.stack(t.Source, t.Env, false).catalogs
+	for _, dir := range keys(catalogs) {
+		if within(t.Dir, dir) && !strings.Contains(catalogs[dir], config.Unknown) {
+			sources = append(sources, catalogs[dir])
+		}
+	}
+	return sources
 }
 
 // UnitsAt returns the units that a dependency on dir refers to: the units that a stack generates there, or else dir itself.

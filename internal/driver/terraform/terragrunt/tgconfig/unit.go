@@ -180,18 +180,34 @@ func readTwice(name string, env map[string]string, read func(ignoreDefaults bool
 }
 
 // Dependencies returns Unit.Dependencies of the unit in dir without reading its modules. It returns nil if the unit cannot be read.
-func (r *Reader) Dependencies(dir string, env map[string]string) []string {
+func (r *Reader) Dependencies(dir string, env map[string]string) (all []string) {
+	r.withMerged(dir, env, func(e *evaluation, merged cty.Value) { all, _ = e.dependencies(merged) })
+	return all
+}
+
+// StoreSetting is the attribute with which a block needs Terragrunt's content store.
+const StoreSetting = "update_source_with_cas"
+
+// NeedsStore reports whether the unit in dir has StoreSetting.
+func (r *Reader) NeedsStore(dir string, env map[string]string) (needs bool) {
+	r.withMerged(dir, env, func(_ *evaluation, merged cty.Value) {
+		needs = text(field(merged, "terraform", StoreSetting)) == "true"
+	})
+	return needs
+}
+
+// withMerged calls use with the merged configuration of the unit in dir, unless that cannot be read.
+func (r *Reader) withMerged(dir string, env map[string]string, use func(*evaluation, cty.Value)) {
 	defer func() { _ = recover() }() // cty panics on a value of an unexpected type
 	e := r.newEvaluation(dir, env)
 	root, err := e.load(r.configIn(dir))
 	if err != nil {
-		return nil
+		return
 	}
 	if name := path.Join(dir, "terragrunt.autoinclude.hcl"); e.exists(name) {
 		root.autoinclude = e.readConfig(name)
 	}
-	all, _ := e.dependencies(root.merged())
-	return all
+	use(e, root.merged())
 }
 
 // describe interprets the merged configuration, and records the files that its settings name.

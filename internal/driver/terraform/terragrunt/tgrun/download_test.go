@@ -6,21 +6,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-func TestHookBeforeTheEndOfInitHidesTheDownload(t *testing.T) {
+func TestHookBeforeTheEndOfInitMixesWithTheDownload(t *testing.T) {
 	t.Parallel()
 	unit := &Unit{dir: t.TempDir()}
 	for hook, want := range map[string]bool{
-		"before_hook: {a: {commands: [init]}}":            false,
-		"after_hook: {a: {commands: [init-from-module]}}": false,
-		"after_hook: {a: {commands: [init]}}":             true,
-		"before_hook: {a: {commands: [plan]}}":            true,
+		"before_hook: {a: {commands: [init]}}":            true,
+		"after_hook: {a: {commands: [init-from-module]}}": true,
+		"after_hook: {a: {commands: [init]}}":             false,
+		"before_hook: {a: {commands: [plan]}}":            false,
 	} {
 		root, err := document.Decode("rendered.yaml", []byte("terraform: {source: 'git::https://git.test/modules//db', "+hook+"}"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := (Config{unit: unit, root: root}).Download() != nil; got != want {
-			t.Errorf("%s: want a download: %t, got %t", hook, want, got)
+		if got := (Config{unit: unit, root: root}).Download().HasEarlyHook; got != want {
+			t.Errorf("%s: want an early hook: %t, got %t", hook, want, got)
 		}
 	}
 }
