@@ -160,3 +160,25 @@ func TestSourcesThatNeedTheContentStore(t *testing.T) {
 		})
 	}
 }
+
+// Without the store, Terragrunt refuses to generate the stack, and to read the outputs of the dependency.
+func TestOtherBlocksThatNeedTheContentStore(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	dir := t.TempDir()
+	publishCatalog(t, dir, "one")
+	const setting = "update_source_with_cas = true\n"
+	stack := newFixture(t, nil)
+	stack.write(map[string]string{"terragrunt.stack.hcl": fmt.Sprintf("unit \"app\" {\nsource = %q\npath = \"app\"\nvalues = { state = %q }\n%s}",
+		"git::file://"+dir+"//unit?ref=main", stack.StateFile, setting)})
+	reader := newTerragruntFixture(t, "dependency \"net\" { config_path = \"../net\" }\ninputs = { v = dependency.net.outputs.id }")
+	reader.write(map[string]string{"../net/terragrunt.hcl": fmt.Sprintf("terraform {\nsource = %q\n%s}", "git::file://"+dir+"//unit?ref=main", setting),
+		"../net/main.tf": "", "../net/backend.tf": fmt.Sprintf("terraform {\nbackend \"local\" { path = %q }\n}", filepath.Join(filepath.Dir(reader.StateFile), "net.tfstate"))})
+	for name, u := range map[string]driver.Unit{
+		"a unit block": stack.with("{backend: {}, observeOutputs: [], terragrunt: {unit: .terragrunt-stack/app}}"), "a dependency": reader.with(terragruntSpec),
+	} {
+		if _, err := driverWithStore(t).Plan(t.Context(), u); err != nil {
+			t.Errorf("%s: want a plan, got %v", name, err)
+		}
+	}
+}
