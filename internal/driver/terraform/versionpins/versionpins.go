@@ -2,13 +2,15 @@
 // installed. The controller chooses the pins.
 //
 // Terraform has no lock file for modules, but init keeps an installed module if it has the source of its call and meets its constraint. So
-// the tool first downloads the newest modules, and those that differ from their pins are exchanged. Providers are added to the lock file.
+// the tool first downloads the newest modules, and those that differ from their pins are exchanged. Terragrunt's clones get their
+// commits as they are checked out. Providers are added to the lock file.
 package versionpins
 
 import (
 	"cmp"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -19,26 +21,33 @@ import (
 // An Installer installs the versions of driver.Unit.Pins for one session, and then checks what init has made of them.
 type Installer struct {
 	pins driver.Pins
-	// download is set if the root module is remote.
-	download *tgrun.Download
+
+	// clones has the clones of Terragrunt, by directory. cloning is held while one is added.
+	clones  map[string]clonedModule
+	cloning sync.Mutex
 
 	// exchanges has the attempt for each module that differed from its pin, by the path of its call.
 	exchanges map[string]exchange
+	// raised has the modules of driver.Pins.Floor that have taken the place of their pins, by path.
+	raised map[string]records.ModuleVersion
 	// newestCommits has the commit that the tool has cloned for each download. It gives further calls a copy without the repository.
 	newestCommits map[string]string
 	// locksProviders is set if pins were added to the lock file.
 	locksProviders bool
 }
 
-// NewInstaller returns an Installer for some pins. download is nil unless Terragrunt has downloaded the root module.
-func NewInstaller(pins driver.Pins, download *tgrun.Download) *Installer {
-	return &Installer{pins: pins, download: download, exchanges: map[string]exchange{}, newestCommits: map[string]string{}}
+// NewInstaller returns an Installer for some pins.
+func NewInstaller(pins driver.Pins) *Installer {
+	return &Installer{pins: pins, clones: map[string]clonedModule{}, exchanges: map[string]exchange{}, raised: map[string]records.ModuleVersion{},
+		newestCommits: map[string]string{}}
 }
 
 // A Workdir is the working directory of the tool.
 type Workdir struct {
 	// Dir is the root module, and DataDir the directory in which init stores its metadata.
 	Dir, DataDir string
+	// Download is set if Terragrunt has downloaded the root module.
+	Download *tgrun.Download
 	// Env is the tool's environment.
 	Env []string
 	// Tofu reports that the tool is OpenTofu.
@@ -73,7 +82,10 @@ func (p *Installer) InitFlags() []string {
 
 // installed returns the remote modules of the working directory, each with its commit if it is from Git.
 func (p *Installer) installed(w Workdir) (map[string]remoteModule, error) {
-	modules, err := w.remoteModules(p.download)
+	modules, err := w.remoteModules()
+	if err != nil {
+		return nil, err
+	}
 	downloadOf := func(m remoteModule) string { return config.ParseSourceAddress(m.source).Download().String() }
 	for path, m := range modules {
 		if m.Commit != "" && !p.replaced(path) {
@@ -87,7 +99,8 @@ func (p *Installer) installed(w Workdir) (map[string]remoteModule, error) {
 		m.Commit = cmp.Or(m.Commit, p.newestCommits[downloadOf(m)])
 		modules[path] = m
 	}
-	return modules, err
+	p.addClones(modules)
+	return modules, nil
 }
 
 // replaced reports whether a module was exchanged for its pinned version.
@@ -98,6 +111,9 @@ func (p *Installer) replaced(path string) bool {
 
 // pinOf returns the pin of an installed module. A pin that does not say which call it is for holds only if the callers have theirs.
 func (p *Installer) pinOf(path string, m remoteModule) (records.ModuleVersion, bool) {
+	if p.isRaised(path, m) {
+		return p.raised[path], true
+	}
 	pin, found := p.pins.Module(path, m.Call)
 	for caller, e := range p.exchanges {
 		if pin.Call == "" && e.failure != "" && isCaller(caller, path) {
@@ -105,12 +121,6 @@ func (p *Installer) pinOf(path string, m remoteModule) (records.ModuleVersion, b
 		}
 	}
 	return pin, found
-}
-
-// isSameModule compares an installed module with its pin. One commit can have several digests, because that of a root module leaves out
-// the files that Terragrunt adds for a unit.
-func isSameModule(m, pin records.ModuleVersion) bool {
-	return m.Version == pin.Version || (pin.Commit != "" && m.Commit == pin.Commit)
 }
 
 // Resolve describes what init has installed. It reads the modules again, because init is free to replace them.
@@ -134,16 +144,18 @@ func (p *Installer) Resolve(w Workdir) driver.Resolved {
 		m, e := modules[path], p.exchanges[path]
 		r.Modules[path] = m.ModuleVersion
 		pin, isPinned := p.pinOf(path, m)
+		d := driver.ModuleDifference{Path: path, Source: w.cloneName(m), Pinned: pin, Newest: m.ModuleVersion, Raised: p.isRaised(path, m)}
 		switch {
 		case !isPinned:
-		case m.isExact || isSameModule(m.ModuleVersion, pin):
-			if p.replaced(path) && !isSameModule(e.newest, pin) {
-				r.Older = append(r.Older, driver.ModuleDifference{Path: path, Pinned: pin, Newest: e.newest})
+		case m.isExact || driver.SameModule(m.ModuleVersion, pin):
+			if p.replaced(path) && !driver.SameModule(e.newest, pin) {
+				d.Newest = e.newest
+				r.Older = append(r.Older, d)
 			}
 		case p.replaced(path) && m.constraint == config.ComputedConstraint: // a variable gives this run another constraint
 		default:
-			cause := cmp.Or(e.failure, "init has not kept it")
-			r.Missed = append(r.Missed, driver.ModuleDifference{Path: path, Pinned: pin, Newest: m.ModuleVersion, Cause: cause})
+			d.Cause = cmp.Or(e.failure, "init has not kept it")
+			r.Missed = append(r.Missed, d)
 		}
 	}
 	return r
@@ -154,6 +166,10 @@ func AfterRemoteRun(local driver.Resolved) driver.Resolved {
 	remote := driver.Resolved{Versions: records.Versions{Providers: local.Providers, Modules: maps.Clone(local.Modules)},
 		Missed: slices.Clone(local.Missed)}
 	for _, d := range local.Older {
+		if d.Source != "" { // the files from Terragrunt's clones are uploaded
+			remote.Older = append(remote.Older, d)
+			continue
+		}
 		d.Cause = "a remote run installs its own modules"
 		remote.Modules[d.Path] = d.Newest
 		remote.Missed = append(remote.Missed, d)
