@@ -36,6 +36,8 @@ var ociImages = UnitKind{
 			imagePrepareField(),
 			gitInRootField(),
 			imageCopyField(shape.AnyText),
+			shape.Added(TestedImageField, shape.AnyText,
+				"REPOSITORY@DIGEST of the image that the source of a promotion has from the same build. It is copied if possible."),
 		),
 		result: shape.NoMembers,
 	},
@@ -115,6 +117,6 @@ func imagePrepareField() shape.Field {
 // imageCopyField returns the field spec.copy. uri is the shape of its value.
 func imageCopyField(uri *shape.Shape) shape.Field {
 	return shape.Added("copy", uri,
-		"An image to publish instead of building one: REPOSITORY[:TAG]@sha256:DIGEST, usually a fromPromotion reference. "+
+		"An image to publish instead of building one: REPOSITORY[:TAG]@sha256:DIGEST, or a reference. "+
 			"The digest decides, and reports show the tag. Excludes build.")
 }

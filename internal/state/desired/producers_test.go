@@ -108,7 +108,7 @@ func TestCheckPromotionReferences(t *testing.T) {
 		{in: "{fromPromotion: {unit: web}}", sources: sources, doubt: `no environment that may be promoted from defines the Unit "web"`},
 		{in: "{fromPromotion: {unit: img}}", sources: sources, doubt: `the Unit "img" of environment dev is a OciImages, this one is a Terraform; give the pointer into its spec`},
 		{in: "{fromPromotion: {unit: img, pointer: /terraform/variables/v}}", sources: sources,
-			doubt: `the Unit "img" of environment dev: JSON Pointer "/terraform/variables/v": at "terraform": is not there; available keys: build, copy, dependsOn, env, gitInRoot, inputs, prepare, publish, rerunAfter, resolvedInputs, retry, secretEnv, source, timeout`},
+			doubt: `the Unit "img" of environment dev: JSON Pointer "/terraform/variables/v": at "terraform": is not there; available keys: build, copy, dependsOn, env, gitInRoot, inputs, prepare, publish, rerunAfter, resolvedInputs, retry, secretEnv, source, testedImage, timeout`},
 		{in: "{fromPromotion: {pointer: /metadata/name}}", sources: sources,
 			problem: `app.yaml:8:10: /spec/terraform/variables/v: fromPromotion /metadata/name can never be resolved: JSON Pointer "/metadata/name": at "metadata": is not there; available keys: dependsOn, env, gitInRoot, inputs, prepare, rerunAfter, resolvedInputs, retry, secretEnv, source, terraform, timeout; the pointer starts at the promoted Unit's spec`},
 	} {

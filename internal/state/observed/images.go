@@ -39,8 +39,8 @@ func (as Artifacts) ImagePins(name string) []ImagePin {
 		return nil
 	}
 	var pins []ImagePin
-	// Images in spec.copy are left out: the driver checks them itself, and they are not needed once they have been copied.
-	spec := resource.WithWholeImages(u.Spec).Without("copy").With("resolvedInputs", resolved.Node().Without("images"))
+	// Images in spec.copy and spec.testedImage are left out: the driver checks them itself, and they are not needed once they have been copied.
+	spec := resource.WithWholeImages(u.Spec).Without("copy").Without(resource.TestedImageField).With("resolvedInputs", resolved.Node().Without("images"))
 	for _, text := range spec.Texts() {
 		if pinnedImage.MatchString(text) && !slices.ContainsFunc(pins, func(p ImagePin) bool { return p.URI == text }) {
 			pins = append(pins, ImagePin{URI: text})
