@@ -23,7 +23,7 @@ type attester struct {
 
 	// collected reports whether the following fields are filled in.
 	collected bool
-	// referrers are the attestations of a new image, and originals the stored ones of a copied image.
+	// referrers are the attestations that this job makes, and originals the stored ones of a copied image.
 	referrers []referrer
 	originals []*remote.Descriptor
 	// names describe the referrers in the log.
@@ -43,7 +43,7 @@ func (s *session) newAttester(img *image, digest string) *attester {
 // attest pushes the image by digest and attaches its attestations, if it has any. It runs before the image is tagged, so that a
 // tagged image always has all of them.
 func (a *attester) attest(ctx context.Context, r registry.Repository) error {
-	if a.image.from != nil && a.image.from.Text == r.Text {
+	if a.image.from != nil && a.image.from.Text == r.Text && !a.addsToCopy() {
 		return nil // the image comes from this repository, so they are attached already
 	}
 	if !a.collected {
@@ -79,12 +79,21 @@ func (a *attester) collect(ctx context.Context) error {
 	if a.image.from == nil {
 		return a.create(ctx)
 	}
-	err := a.readOriginals(ctx)
-	if err != nil && !a.policy.Signs() && !a.policy.Requires() {
+	if err := a.readOriginals(ctx); err != nil {
+		if a.policy.Signs() || a.policy.Requires() {
+			return err
+		}
 		a.access.Logf("NOTE    only the image is copied: %v", err)
-		return nil
 	}
-	return err
+	if a.addsToCopy() {
+		return a.create(ctx)
+	}
+	return nil
+}
+
+// addsToCopy reports whether a copied image gets the attestations of this job too. The tested image does, because it stands in for a build.
+func (a *attester) addsToCopy() bool {
+	return a.spec.isTested(a.digest) && (a.policy.Signs() || a.policy.SBOM() || a.policy.Provenance())
 }
 
 // create makes the attestations that the policy enables.
@@ -128,13 +137,15 @@ func (a *attester) readOriginals(ctx context.Context) error {
 			subjects = append(subjects, platform.Digest.String())
 		}
 	}
-	a.names = []string{"the attestations of the original"}
 	for _, subject := range subjects {
 		found, err := a.access.Referrers(ctx, *a.image.from, subject)
 		if err != nil {
 			return err
 		}
 		a.originals = append(a.originals, found...)
+	}
+	if len(a.originals) > 0 {
+		a.names = []string{"the attestations of the original"}
 	}
 	return nil
 }
@@ -151,6 +162,9 @@ func (a *attester) origin() attestation.Origin {
 	}
 	if a.spec.Build.Context != "" {
 		origin.Parameters["context"] = a.spec.Build.Context
+	}
+	if a.image.from != nil {
+		origin.Parameters["copiedFrom"] = a.image.from.At(a.digest)
 	}
 	return origin
 }

@@ -3,10 +3,12 @@ package ociimages
 import (
 	"bytes"
 	"context"
+	"strings"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
@@ -36,6 +38,24 @@ func (i *image) digest() (string, error) {
 	return digest.String(), err
 }
 
+// platforms returns the images that an index lists, or else the image itself.
+func (i *image) platforms() (images []v1.Image, _ error) {
+	children, err := childrenOf(i.content)
+	if err != nil {
+		return nil, err
+	}
+	for _, child := range children {
+		if single, ok := child.(v1.Image); ok {
+			images = append(images, single)
+		}
+	}
+	if len(images) > 0 {
+		return images, nil
+	}
+	single, err := i.single()
+	return []v1.Image{single}, err
+}
+
 // An imageRef names an image by repository and digest.
 type imageRef struct {
 	repository registry.Repository
@@ -43,6 +63,35 @@ type imageRef struct {
 }
 
 func (r imageRef) String() string { return r.repository.At(r.digest) }
+
+// parseImageRef parses REPOSITORY@DIGEST, and returns nil for any other text.
+func parseImageRef(uri string) *imageRef {
+	text, digest, _ := strings.Cut(uri, "@")
+	repository, err := registry.ParseRepository(text)
+	if err != nil || !registry.IsDigest(digest) {
+		return nil
+	}
+	return &imageRef{repository, digest}
+}
+
+// registryImages returns the images in the Artifacts of a run, without those in local clusters.
+func registryImages(artifacts map[string]*document.Node) (images []imageRef) {
+	for _, entry := range document.As[containers](artifacts["containers"]).Images {
+		if ref := parseImageRef(entry.Value.URI); ref != nil {
+			images = append(images, *ref)
+		}
+	}
+	return images
+}
+
+// configOf downloads the configuration of an image. Of several platforms it takes the Unit's first.
+func (s *session) configOf(ctx context.Context, ref imageRef) (*v1.ConfigFile, error) {
+	img, err := remote.Image(ref.repository.Digest(ref.digest), append(s.access.Remote(ctx, ref.repository), s.platform()...)...)
+	if err != nil {
+		return nil, err
+	}
+	return img.ConfigFile()
+}
 
 // copyOf returns an image of a repository, to be copied to the targets. Its layers are fetched only when they are needed.
 func (s *session) copyOf(ctx context.Context, r registry.Repository, digest string) (*image, error) {

@@ -3,19 +3,15 @@ package ociimages
 import (
 	"context"
 	"errors"
-	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // obtainImage returns the image to publish. It prefers an existing image to a build, because a copy keeps the digest. It takes the
 // first of these that exists:
 //
-//   - The image that spec.copy names.
+//   - The image that spec.copy names, or that chooseImage has chosen.
 //   - The image that has the Unit's tag in one of its registries.
 //   - The image of the last Receipt, if a registry still has it without the tag.
-//   - The image of an earlier version of the Unit that differs only in its targets and tags.
+//   - The image of an earlier version of the Unit that differs only in its targets and tags, or that a rollback restores.
 //   - A new build.
 func (p *publisher) obtainImage(ctx context.Context) (*image, error) {
 	if p.spec.original != nil {
@@ -33,7 +29,7 @@ func (p *publisher) obtainImage(ctx context.Context) (*image, error) {
 	}
 	if !p.unit.Mode.Rebuild {
 		if earlier := p.findEarlier(ctx); earlier != nil {
-			p.access.Logf("SAME    only the targets or tags changed since %s was built", earlier)
+			p.access.Logf("SAME    %s was built from the same settings and files", earlier)
 			return p.copyTrusted(ctx, *earlier)
 		}
 	}
@@ -79,21 +75,23 @@ func (p *publisher) findRecorded(ctx context.Context) (*imageRef, error) {
 // findEarlier returns the image of an earlier document of the Unit that differs only in targets and tags. It returns nil if a target
 // has the image already, or if no readable registry has an earlier one. Errors are ignored, because a build is still possible.
 func (p *publisher) findEarlier(ctx context.Context) *imageRef {
-	if p.unit.Previous.Earlier == nil || p.spec.original != nil || p.firstWithImage() != nil {
+	if p.spec.original != nil || p.firstWithImage() != nil {
 		return nil
 	}
-	for _, entry := range document.As[containers](p.unit.Previous.Earlier(ctx)["containers"]).Images {
-		text, digest, hasDigest := strings.Cut(entry.Value.URI, "@")
-		r, err := registry.ParseRepository(text)
-		if !hasDigest || err != nil {
-			continue
-		}
-		earlier := imageRef{r, digest}
+	for _, earlier := range p.earlierImages(ctx) {
 		if exists, err := p.exists(ctx, earlier); err == nil && exists {
 			return &earlier
 		}
 	}
 	return nil
+}
+
+// earlierImages returns the images of driver.Previous.Earlier.
+func (p *publisher) earlierImages(ctx context.Context) []imageRef {
+	if p.unit.Previous.Earlier == nil {
+		return nil
+	}
+	return registryImages(p.unit.Previous.Earlier(ctx))
 }
 
 // buildImage builds the image. If another run publishes the tag during the build, it returns that run's image instead, unless the

@@ -39,6 +39,8 @@ func (p *publisher) preview(ctx context.Context) (publishPlan, error) {
 		}
 		if err != nil {
 			source = p.spec.original
+		}
+		if err != nil && p.spec.Build == nil { // otherwise planImage has the note
 			accessNote = fmt.Sprintf("  this job cannot read the image, and one that copies it needs access: %s\n", err)
 		}
 	}
@@ -88,7 +90,7 @@ func (p *publisher) plan(source *imageRef) publishPlan {
 	if plan.build {
 		heading = fmt.Sprintf("Would build %s for %s:", p.spec.Build.Dockerfile, p.spec.Build.Platform)
 	}
-	if original := p.spec.original; original != nil && original.String() != p.spec.Copy { // the lines lack its tag
+	if original := p.spec.original; p.spec.Copy != "" && original != nil && original.String() != p.spec.Copy { // the lines lack its tag
 		heading = "The image " + p.spec.Copy + " is published already: nothing to build."
 	}
 	plan.text = heading + "\n" + strings.Join(lines, "\n") + "\n"
@@ -97,7 +99,7 @@ func (p *publisher) plan(source *imageRef) publishPlan {
 
 // plannedArtifacts returns driver.Plan.Artifacts. It is nil unless the Unit copies an image, because only then is the digest certain.
 func (p *publisher) plannedArtifacts(plan publishPlan) map[string]*document.Node {
-	if p.spec.original == nil {
+	if p.spec.original == nil && !p.spec.isTested(plan.digest) {
 		return nil
 	}
 	var images containers
@@ -136,6 +138,7 @@ func (p *publishPlan) addTags(stale []staleTag) {
 func (s *session) planPending() driver.Plan {
 	const text = "Would publish the image. Some of its settings are known only after an apply, so the registries were not queried."
 	s.access.Log(text)
-	return driver.Plan{Text: text + "\n", Warnings: s.warnings, Changes: driver.Changes{Create: 1, Publication: publication(s.spec.Build != nil),
+	builds := s.spec.Build != nil && s.spec.tested == nil
+	return driver.Plan{Text: text + "\n", Warnings: s.warnings, Changes: driver.Changes{Create: 1, Publication: publication(builds),
 		Resources: []driver.ResourceChange{{Address: "image", Action: "create"}}}}
 }

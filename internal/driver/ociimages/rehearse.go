@@ -20,6 +20,9 @@ func (d *Driver) Rehearse(ctx context.Context, u driver.Unit) (string, error) {
 		return "", err
 	}
 	p := s.newPublisher(ctx)
+	if err := p.chooseImage(ctx); err != nil {
+		return "", err
+	}
 	for _, l := range p.lookups {
 		if l.err != nil {
 			return "", l.err // this target may have the image

@@ -7,7 +7,6 @@ import (
 	"os"
 	"slices"
 
-	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 
@@ -49,29 +48,28 @@ func (a *attester) createSBOMs(ctx context.Context) error {
 // A scanTarget is the image for one platform. source is its location on disk, in syft's notation.
 type scanTarget struct{ digest, source string }
 
-// scanTargets returns the image for each platform. It writes each image of an index to an OCI layout of its own.
+// scanTargets returns the image for each platform. It writes each one that is not on disk yet to an OCI layout of its own.
 func (a *attester) scanTargets() ([]scanTarget, error) {
 	fail := func(err error) ([]scanTarget, error) {
-		return nil, &driver.Error{Op: "read the built image", Detail: a.access.Redact(err.Error()), Err: err}
+		return nil, &driver.Error{Op: "read the image", Detail: a.access.Redact(err.Error()), Err: err}
 	}
-	index, ok := a.image.content.(v1.ImageIndex)
-	if !ok {
-		if a.image.archive != "" {
-			return []scanTarget{{a.digest, "docker-archive:" + a.image.archive}}, nil
-		}
+	switch {
+	case a.image.archive != "":
+		return []scanTarget{{a.digest, "docker-archive:" + a.image.archive}}, nil
+	case a.image.layoutDir != "" && !a.image.multiple:
 		return []scanTarget{{a.digest, "oci-dir:" + a.image.layoutDir}}, nil
 	}
-	list, err := index.IndexManifest()
+	platforms, err := a.image.platforms()
 	if err != nil {
 		return fail(err)
 	}
 	var all []scanTarget
-	for _, manifest := range list.Manifests {
-		single, err := index.Image(manifest.Digest)
+	for _, single := range platforms {
+		digest, err := single.Digest()
 		if err != nil {
 			return fail(err)
 		}
-		dir := a.temp(manifest.Digest.Hex)
+		dir := a.temp(digest.Hex)
 		to, err := layout.Write(dir, empty.Index)
 		if err != nil {
 			return fail(err)
@@ -79,7 +77,7 @@ func (a *attester) scanTargets() ([]scanTarget, error) {
 		if err := to.AppendImage(single); err != nil {
 			return fail(err)
 		}
-		all = append(all, scanTarget{manifest.Digest.String(), "oci-dir:" + dir})
+		all = append(all, scanTarget{digest.String(), "oci-dir:" + dir})
 	}
 	return all, nil
 }

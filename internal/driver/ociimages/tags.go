@@ -74,24 +74,27 @@ func (p *publisher) staleTags(ctx context.Context, tags []string) (stale []stale
 	return stale
 }
 
-// moveTags points the stale tags at the published image. If an optional tag cannot be moved, that is only a warning.
-func (p *publisher) moveTags(ctx context.Context, stale []staleTag) (warnings []string, _ error) {
+// moveTags points the stale tags at the published image. It only warns about an optional tag that cannot be moved, and about one that
+// mayStay. It returns the stateEntry of each of the latter.
+func (p *publisher) moveTags(ctx context.Context, stale []staleTag) (stayed []string, _ error) {
 	for _, t := range stale {
 		if t.digest == t.lookup.digest {
 			continue
 		}
 		repository := t.lookup.target.Repository
-		if err := p.tagImage(ctx, repository, t.lookup.digest, t.name); err != nil {
-			err = p.access.PushError("tag "+t.String(), repository, err)
-			if !t.optional || ctx.Err() != nil {
-				return nil, err
-			}
-			warnings = append(warnings, p.access.Redact(fmt.Sprintf("%s does not name the Unit's image: %v", t, err)))
-			continue
+		switch err := p.tagImage(ctx, repository, t.lookup.digest, t.name); {
+		case err == nil:
+			p.access.Logf("TAG     %s", t)
+		case p.mayStay(ctx, t, err):
+			p.warn(fmt.Sprintf("%s stays on %s, an earlier build of the same code, because the registry does not move it", t, t.digest))
+			stayed = append(stayed, t.stateEntry())
+		case t.optional && ctx.Err() == nil:
+			p.warn(fmt.Sprintf("%s does not name the Unit's image: %v", t, p.access.PushError("tag "+t.String(), repository, err)))
+		default:
+			return nil, p.access.PushError("tag "+t.String(), repository, err)
 		}
-		p.access.Logf("TAG     %s", t)
 	}
-	return warnings, nil
+	return stayed, nil
 }
 
 // tagImage adds a tag to an image that a repository has already.

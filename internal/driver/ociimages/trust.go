@@ -9,11 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 )
 
-// checkOrigin returns an error unless the Receipt or the image's label confirms that an image under the Unit's tag was built from
-// the Unit's inputs. Otherwise anyone who can push to one target could have this job copy an image to all the others. The check is
+// checkOrigin returns an error unless the Receipt, the spec or the image's label confirms that an image under the Unit's tag was built
+// from the Unit's inputs. Otherwise anyone who can push to one target could have this job copy an image to all the others. The check is
 // skipped if no registry needs a copy, or if the user accepts a new result.
 func (p *publisher) checkOrigin(from lookup, img *image) error {
-	if !p.anyLacksImage() || from.recorded == from.digest || p.unit.Mode.AcceptNewResult {
+	if !p.anyLacksImage() || from.recorded == from.digest || p.spec.isTested(from.digest) || p.unit.Mode.AcceptNewResult {
 		return nil
 	}
 	name := from.target.Repository.At(from.digest)
@@ -37,13 +37,20 @@ func (p *publisher) checkOrigin(from lookup, img *image) error {
 	}
 }
 
-// checkSigned applies the signing policy in every registry that has the image. Only the recorded image is trusted.
+// checkSigned applies the signing policy in every registry that has the image. The recorded image is trusted, and the tested one once it
+// has the required signature.
 func (p *publisher) checkSigned(ctx context.Context) error {
 	for _, l := range p.lookups {
-		if l.digest != "" {
-			if err := p.enforceSigning(ctx, l.target.Repository, l.digest, l.recorded == l.digest); err != nil {
-				return err
-			}
+		if l.digest == "" {
+			continue
+		}
+		isRecorded := l.recorded == l.digest
+		err := p.enforceSigning(ctx, l.target.Repository, l.digest, isRecorded)
+		if err == nil && !isRecorded && p.spec.isTested(l.digest) {
+			err = p.enforceSigning(ctx, l.target.Repository, l.digest, true)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -151,6 +152,9 @@ func (p *Policy) Attest(ctx context.Context, digest, kind string, predicate any)
 		Annotations: map[string]string{"dev.sigstore.bundle.content": "dsse-envelope", predicateKey: kind}}, nil
 }
 
+// ErrUnsigned is the cause of the error for an image that lacks a required signature.
+var ErrUnsigned = errors.New("none of those that GITOPSCTR_REQUIRE_SIGNED_IMAGES names has signed it")
+
 // Check returns an error if signatures are required and none of the required signers has signed the image.
 func (p *Policy) Check(ctx context.Context, s *registry.Session, r registry.Repository, digest string) error {
 	if !p.Requires() {
@@ -165,7 +169,7 @@ func (p *Policy) Check(ctx context.Context, s *registry.Session, r registry.Repo
 		return err
 	}
 	return &driver.Error{
-		Op: "verify the signature of " + r.At(digest), Detail: "none of those that GITOPSCTR_REQUIRE_SIGNED_IMAGES names has signed it",
+		Op: "verify the signature of " + r.At(digest), Detail: ErrUnsigned.Error(), Err: ErrUnsigned,
 		Fix: "find out who pushed it; if it is the right one, sign it with cosign sign, or rebuild it with signing enabled",
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"time"
@@ -123,6 +124,26 @@ func isNotFound(err error) bool { return hasStatus(err, http.StatusNotFound) }
 // IsRefusal reports whether a registry has refused a request for lack of a login or a permission.
 func IsRefusal(err error) bool {
 	return hasStatus(err, http.StatusUnauthorized) || hasStatus(err, http.StatusForbidden)
+}
+
+// IsOutage reports whether a registry did not respond, failed, or asked to come back later. A host name that does not exist is no outage:
+// the registry is then in another network.
+func IsOutage(err error) bool {
+	if response, ok := errors.AsType[*transport.Error](err); ok {
+		return response.StatusCode >= http.StatusInternalServerError || response.StatusCode == http.StatusTooManyRequests
+	}
+	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
+		return !lookup.IsNotFound
+	}
+	_, isNetwork := errors.AsType[net.Error](err)
+	return isNetwork || errors.Is(err, io.ErrUnexpectedEOF)
+}
+
+// IsRejection reports whether a registry has answered a request with an error that a repetition would get too. Registries share no status
+// for an immutable tag.
+func IsRejection(err error) bool {
+	_, answered := errors.AsType[*transport.Error](err)
+	return answered && !IsOutage(err) && !hasStatus(err, http.StatusUnauthorized)
 }
 
 func hasStatus(err error, status int) bool {
