@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
@@ -178,7 +179,7 @@ func attributes(value string) changeset.Value {
 	return changeset.Object(map[string]changeset.Value{"value": changeset.String(value)})
 }
 
-// An imageBuilder simulates the driver of OciImages. The live release of its Unit is that of the last build.
+// An imageBuilder simulates the driver of OciImages. The live release of its Unit is that of the last build, or of the tested image.
 type imageBuilder struct {
 	drivertest.Stub
 	cloud *cloud
@@ -194,7 +195,7 @@ func (imageBuilder) Analyze(s driver.Subject) driver.Analysis {
 	if s.Tree == nil || !s.Spec.Has("build") {
 		return driver.Analysis{}
 	}
-	return driver.Analysis{CopiedFiles: func() []string { return copiedFiles(s.Tree) }}
+	return driver.Analysis{CopiedFiles: func() []string { return copiedFiles(s.Tree) }, ReadsJobVariables: s.Spec.Has("prepare")}
 }
 
 func copiedFiles(tree fs.FS) []string {
@@ -219,7 +220,6 @@ func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result
 	if u.Mode.Rebuild {
 		built[release] += "-rebuilt"
 	}
-	b.cloud.set(key, built)
 	content, tree := []byte(built[release]), os.DirFS(u.Checkout.Dir)
 	for _, file := range copiedFiles(tree) {
 		data, err := fs.ReadFile(tree, file)
@@ -229,6 +229,11 @@ func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result
 		content = append(content, data...)
 	}
 	uri := imagePrefix + built[release] + "@sha256:" + document.SHA256Hex(content)
+	if tested := resource.TestedImage(u.Spec); tested != "" && !u.Mode.Rebuild {
+		uri = tested
+		built[release], _, _ = strings.Cut(strings.TrimPrefix(tested, imagePrefix), "@")
+	}
+	b.cloud.set(key, built)
 	target := u.Spec.Path("publish", "targets").Fields()[0].Key
 	images, err := document.Decode("containers.yaml", fmt.Appendf(nil, "images: {%s: {uri: %q}}", target, uri))
 	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"containers": images}}, err

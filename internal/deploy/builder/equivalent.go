@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -18,6 +19,9 @@ func (b *Builder) SameUnits(ctx context.Context, ours *desired.Candidate, other 
 	for i, d := range ours.Decisions {
 		e := theirs.Decisions[i]
 		if !d.SameInputs(e, b.Promoting.From, other.Promoting.From) || !b.sameSource(ctx, d, e.Source) {
+			return false
+		}
+		if u, v := ours.Unit(d.Unit), theirs.Unit(d.Unit); u != nil && v != nil && resource.TestedImage(u.Spec) != resource.TestedImage(v.Spec) {
 			return false
 		}
 	}

@@ -149,6 +149,10 @@ func (c Comparer) editedFields(a, b Version) []string {
 	for _, ref := range c.References.FormattedAlike(a.Spec, b.Spec) {
 		ignored = append(ignored, ref.At)
 	}
+	// A version that is built from the documents of an earlier commit may lack the tested image that the environment had for them.
+	if resource.TestedImage(a.Spec) == "" || !resource.TakesRebuiltImage(a.Spec, b.Spec) {
+		ignored = append(ignored, resource.TestedImagePointer)
+	}
 	return difference.Leaves(resource.SpecSettings(a.Spec), resource.SpecSettings(b.Spec), ignored...)
 }
 

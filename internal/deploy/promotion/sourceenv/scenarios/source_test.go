@@ -127,12 +127,6 @@ func TestFilesThatTheSourceHasNotRun(t *testing.T) {
 			Succeeds: "apply -e prod --authored --dry-run",
 			Says:     "these documents give this Unit files that dev has not run…prod refuses them until then",
 			Then:     "deploy dev; apply -e prod --authored --dry-run; omits has not run",
-		}, {
-			Name:     "a second build of an image warns",
-			Given:    "image dev/img; image prod/img; replace prod/img registry.invalid prod.invalid; deploy dev",
-			Succeeds: "promote -e prod",
-			Says:     "img builds its own image, which is not the one that dev tested",
-			Then:     "promote -e prod; omits builds its own image",
 		}},
 	}.Run(t)
 }
