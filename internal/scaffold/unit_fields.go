@@ -28,12 +28,8 @@ func imageReference(unit, target, field string) string {
 	return fmt.Sprintf(reference, Scalar(unit), imagePointer(target, field))
 }
 
-// imageOrigin renders the field that builds or copies an image.
-func (u Unit) imageOrigin() string {
-	if u.CopiedTarget != "" {
-		return `  # A promotion copies the image that the source environment runs. To build one here, write source and build instead.
-  copy: {fromPromotion: {artifact: containers, pointer: ` + imagePointer(u.CopiedTarget, "uri") + "}}"
-	}
+// imageBuild renders the field that builds an image.
+func (u Unit) imageBuild() string {
 	return fmt.Sprintf(`  build:
     # Both paths are relative to the repository root.
     context: %s

@@ -42,7 +42,7 @@ func (op *Operation) surveyEnvironments(ctx context.Context, proposal adopt.Prop
 	return environments
 }
 
-// provenSources returns the environments whose images an environment copies. It returns nil for one that may deploy before its first
+// provenSources returns the environments whose promotions an environment deploys. It returns nil for one that may deploy before its first
 // promotion.
 func provenSources(env *resource.Environment) []string {
 	if env.Policy.Promote != resource.PromoteProven {
@@ -61,16 +61,12 @@ func (op *Operation) fitApplication(u scaffold.Unit, r CreateRequest) (applicati
 	if err != nil {
 		return application.Fitted{}, err
 	}
-	f := application.Fitter{Answers: r.Answers, Units: authored.Units(op.Work, authored.UnitsOf(p.EnvironmentsPath, env.Name)),
-		Promoted: map[string]*resource.AuthoredUnit{}}
+	f := application.Fitter{Answers: r.Answers, Units: authored.Units(op.Work, authored.UnitsOf(p.EnvironmentsPath, env.Name))}
 	if f.Environments, err = environment.Names(op.Work, p); err != nil {
 		return application.Fitted{}, err
 	}
 	if dir, inside := authored.Within(op.Root, op.Directory); inside {
 		f.Directory = dir
-	}
-	for _, source := range provenSources(env) {
-		maps.Copy(f.Promoted, authored.Units(op.Work, authored.UnitsOf(p.EnvironmentsPath, source)))
 	}
 	f.Repository = application.Scan(op.Work, application.Scope{Layout: layoutOf(p),
 		Include: []string{path.Clean(u.SourcePath), path.Join(f.Directory, u.SourcePath)}})

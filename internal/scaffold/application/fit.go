@@ -19,8 +19,8 @@ type Fitter struct {
 	Directory string
 	// Environments are the names of all environments.
 	Environments []string
-	// Units are those of the new Unit's environment, and Promoted those of the environments whose releases it takes.
-	Units, Promoted map[string]*resource.AuthoredUnit
+	// Units are those of the new Unit's environment.
+	Units map[string]*resource.AuthoredUnit
 }
 
 // A Fitted is a completed Unit, with the assumptions that were made and the files that were left out.
@@ -88,7 +88,7 @@ func (f Fitter) fitImage(u scaffold.Unit) (fitted Fitted, err error) {
 	if dockerfile != "" {
 		dir = path.Dir(dockerfile)
 	}
-	if u.CopiedTarget = firstTarget(f.Promoted[u.Name]); u.CopiedTarget == "" && dockerfile != "" {
+	if dockerfile != "" {
 		b := buildOf(f.Repository.tree, dockerfile)
 		u.Dockerfile = dockerfile
 		u.Context = b.context

@@ -178,7 +178,7 @@ func (p *proposer) runsIn(s source, e Environment) bool {
 	return assigned != nil || !e.Shared || !hasStages
 }
 
-// imagesOf returns the images that an environment builds or copies.
+// imagesOf returns the images that an environment publishes.
 func (p *proposer) imagesOf(e Environment) (images []image) {
 	for _, i := range p.images {
 		i.unit = cmp.Or(p.existing[e.Name].builders[i.dockerfile], i.unit)
@@ -198,9 +198,6 @@ func (p *proposer) draftImages(e Environment) error {
 		d := &draft{place: i.dockerfile, sourcePath: i.dockerfile}
 		if path.Base(i.dockerfile) == defaultDockerfile {
 			d.sourcePath = path.Dir(i.dockerfile)
-		}
-		for _, from := range e.Sources {
-			d.producers = append(d.producers, p.draftNamed(from, i.unit)...)
 		}
 		if err := p.complete(d, e, i.unit, imageKind); err != nil {
 			return err
@@ -247,24 +244,14 @@ func (p *proposer) contentsOf(dir, environment string) contents {
 	return p.Repository.plainSetAt(dir, environment, p.names).contents
 }
 
-// fitter returns the Fitter for the Unit of a name.
-func (p *proposer) fitter(e Environment, name string) Fitter {
-	f := Fitter{Repository: p.Repository, Answers: p.Answers, Environments: p.names, Units: e.Units, Promoted: map[string]*resource.AuthoredUnit{}}
-	for _, other := range p.environments {
-		if slices.Contains(e.Sources, other.Name) && other.Units[name] != nil {
-			f.Promoted[name] = other.Units[name]
-		}
-	}
-	return f
-}
-
 // complete fits a draft, and adds it to its environment.
 func (p *proposer) complete(d *draft, e Environment, name, kind string) (err error) {
 	u := scaffold.Unit{Environment: e.Name, Name: name, Kind: kind, SourcePath: d.sourcePath}
 	if kind == releaseKind { // the Unit's name may have got a number
 		u.ReleaseName = d.source.name
 	}
-	d.Fitted, err = p.fitter(e, name).fit(u, d.imageArguments())
+	fitter := Fitter{Repository: p.Repository, Answers: p.Answers, Environments: p.names, Units: e.Units}
+	d.Fitted, err = fitter.fit(u, d.imageArguments())
 	if _, isAnswer := errors.AsType[*answerflag.Error](err); isAnswer {
 		return err
 	}

@@ -382,15 +382,15 @@ func TestMissingAnswers(t *testing.T) {
 	}
 }
 
-func TestImagesAreCopiedAlongPromotions(t *testing.T) {
+func TestPromotedEnvironmentsGetTheSameImageUnit(t *testing.T) {
 	t.Parallel()
 	s := Survey{Repository: files{"Dockerfile": ""}.scan(), Project: "shop", Answers: allAnswers,
 		Environments: []Environment{{Name: "a", Sources: list("b")}, {Name: "b", Sources: list("c")}, {Name: "c"}, {Name: "d"}}}
 	got := ""
 	for _, u := range propose(t, s).Units {
-		got += u.Environment + ":" + u.CopiedTarget + u.Dockerfile + " "
+		got += u.Environment + ":" + u.Dockerfile + " "
 	}
-	if want := "c:Dockerfile b:main a:main d:Dockerfile "; got != want {
+	if want := "c:Dockerfile b:Dockerfile a:Dockerfile d:Dockerfile "; got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}
 }
