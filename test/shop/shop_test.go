@@ -155,7 +155,7 @@ func (s *shop) shipHotfix() {
 	push("Fix the API")
 	s.job(1, hotfix, "Fix the code of a copied image")
 
-	s.replace("deployment/environments/production/stacks/shop.yaml", `    image:
+	s.replace("deployment/environments/production/stacks/shop.yaml", `    image: # with prepare, the Unit would otherwise build again
       source: null
       prepare: null
       build: null

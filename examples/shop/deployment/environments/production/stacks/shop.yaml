@@ -5,7 +5,7 @@ spec:
   template: shop
   units: [db, migrate, image, api, bucket, site, smoke] # without web
   overrides: # deploy the image and the bundle that dev tested
-    image:
+    image: # with prepare, the Unit would otherwise build again
       source: null
       prepare: null
       build: null
