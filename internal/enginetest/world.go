@@ -110,7 +110,10 @@ func (w *World) Command(args ...string) int {
 			w.T.Errorf("%s: %v", w.step, err)
 		}
 	}
-	exit := cli.Run(w.T.Context(), streams, args, w.open, nil)
+	ctx, cancel := context.WithCancel(w.T.Context())
+	defer cancel()
+	w.cloud.cancelJob = cancel
+	exit := cli.Run(ctx, streams, args, w.open, nil)
 	w.Stdout, w.Stderr = out.String(), log.String()
 	w.remember(before)
 	return exit
