@@ -25,10 +25,7 @@ type PromotedContent struct {
 // their promotions, so the content counts even if the Unit still waited for it.
 func (t *Tracer) Exceeds(ctx context.Context, files *inputs.Comparer, o PromotedContent, states ...*EnvironmentState) (bool, error) {
 	gaveFiles := func(s *EnvironmentState) bool {
-		revision := s.promotions.Unit(o.Unit).Revision
-		if u := s.State.Unit(o.Unit); revision == "" && u != nil {
-			revision = u.SourceRevision()
-		}
+		revision := s.RevisionOf(o.Unit)
 		if revision == "" {
 			return false
 		}

@@ -68,6 +68,15 @@ func (s *EnvironmentState) PromotionOf(unit string) resource.Promotion {
 	return s.promotions.Unit(unit).Promotion
 }
 
+// RevisionOf returns the commit of the files that a Unit was given, even if it still waits for them, or "".
+func (s *EnvironmentState) RevisionOf(unit string) string {
+	revision := s.promotions.Unit(unit).Revision
+	if u := s.State.Unit(unit); revision == "" && u != nil {
+		return u.SourceRevision()
+	}
+	return revision
+}
+
 // SourceOf returns the EnvironmentState that a promotion was made from. It returns nil if p is the zero value or has lapsed (see Reader.Open).
 func (t *Tracer) SourceOf(ctx context.Context, p resource.Promotion) (*EnvironmentState, error) {
 	if p.DesiredRevision == "" {
