@@ -22,6 +22,8 @@ type UnfinishedUnit struct {
 	Unit, Promoted string
 	// Promotion is the newest one of Promoted.
 	Promotion Promotion
+	// Failed is set if the Unit's last run with those files and settings has failed or is blocked, whatever values it has got since.
+	Failed bool
 }
 
 // A Promotion is a desired commit that has promoted a Unit.
@@ -65,7 +67,7 @@ func (h *History) Unfinished(ctx context.Context, view *environment.View, trial 
 			return nil, err
 		}
 		if len(newest) > 0 && (newest[0].Deployer() != "" || search.wasAttempted(ctx, name)) {
-			units = append(units, UnfinishedUnit{Unit: name, Promoted: promoted, Promotion: newest[0]})
+			units = append(units, UnfinishedUnit{Unit: name, Promoted: promoted, Promotion: newest[0], Failed: search.hasFailed(ctx, name)})
 		}
 	}
 	return units, ctx.Err()
@@ -127,6 +129,12 @@ func (s unfinishedSearch) hasDeletedStack(name string) bool {
 func (s unfinishedSearch) wasAttempted(ctx context.Context, name string) bool {
 	attempt, _ := s.view.State.Attempt(name) // the converge reports an invalid one
 	return attempt != nil && s.hadAt(ctx, s.trial, name, attempt.DesiredRevision)
+}
+
+// hasFailed reports whether that record is one of a failure.
+func (s unfinishedSearch) hasFailed(ctx context.Context, name string) bool {
+	attempt, _ := s.view.State.Attempt(name) // the converge reports an invalid one
+	return attempt != nil && attempt.Outcome.IsFailure() && s.wasAttempted(ctx, name)
 }
 
 // hadAt reports whether a Unit had its next files and settings at a desired commit. It had none at a commit that cannot be read.
