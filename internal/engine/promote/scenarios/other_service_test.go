@@ -8,10 +8,14 @@ import (
 
 func TestAFailedConsumerOfAnotherService(t *testing.T) {
 	const (
-		failedApp  = "release app v2; break dev/app; push; ! converge -e dev --yes; "
-		sameValues = "write modules/net/tags.tf # tags; push; ! converge -e dev --yes"
-		promote    = "promote -e prod --service net --converge --yes"
-		repaired   = "mend dev/app; deploy dev; " + promote
+		failedApp    = "release app v2; break dev/app; push; ! converge -e dev --yes; "
+		sameValues   = "write modules/net/tags.tf # tags; push; ! converge -e dev --yes"
+		promote      = "promote -e prod --service net --converge --yes"
+		repaired     = "mend dev/app; deploy dev; " + promote
+		waitingApp   = "var dev/app size {fromReceipt: {unit: later, pointer: /outputs/release}}; "
+		thirdService = `unit dev/web app; unit prod/web app; set prod spec.policy.serviceUnits.web [web]
+			var dev/web size {fromReceipt: {unit: net, pointer: /outputs/release, format: "eu-{}"}}
+			var prod/web size {fromReceipt: {unit: net, pointer: /outputs/release, format: "eu-{}"}}; ship; `
 	)
 	enginetest.Table{
 		Given: `unit dev/net; unit dev/app net; unit prod/net; unit prod/app net
@@ -33,9 +37,21 @@ func TestAFailedConsumerOfAnotherService(t *testing.T) {
 			Given:   "unit dev/smoke; set dev/smoke spec.rerunAfter [app]; break dev/smoke; push; ! converge -e dev --yes; " + failedApp + sameValues,
 			Refuses: promote, Says: "smoke", Allows: "mend dev/smoke; " + repaired,
 		}, {
-			Name:    "it waits",
-			Given:   "var dev/app size {fromReceipt: {unit: later, pointer: /outputs/release}}; write modules/net/tags.tf # tags; deploy dev",
+			Name:     "it waits, and has run with the present values",
+			Given:    waitingApp + "write modules/net/tags.tf # tags; deploy dev",
+			Succeeds: promote, Then: "prints SUCCEEDED: net",
+		}, {
+			Name:    "it waits, and has not",
+			Given:   waitingApp + "release net v2; deploy dev",
 			Refuses: promote, Says: "app", Allows: "unit dev/later; " + repaired,
+		}, {
+			Name:     "a third service waits for it, and reads both through a format",
+			Given:    thirdService + failedApp + sameValues,
+			Succeeds: promote, Then: "prints SUCCEEDED: net; live prod/web v1 input=v1 size=eu-v1",
+		}, {
+			Name:    "the third service has not run with the last values",
+			Given:   thirdService + "release app v2; break dev/web; push; ! converge -e dev --yes; release app v3; break dev/app; " + sameValues,
+			Refuses: promote, Says: "web", Allows: "mend dev/web; " + repaired,
 		}},
 	}.Run(t)
 }
