@@ -22,6 +22,8 @@ type Service struct {
 	Related []string
 	// Unmet describes something that it needs from a service which is not released, or is "".
 	Unmet string
+	// RolledBack is the rollback with which a Sibling has withdrawn the release that the service gets, or nil.
+	RolledBack *SiblingRollback
 }
 
 // leaveOut removes the services of Request.LeaveOut from the Release, and returns the selected Units that remain.
