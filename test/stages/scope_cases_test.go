@@ -33,7 +33,7 @@ func TestRepeatedRollbackOfAStageWithoutAPreviousRelease(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t, stackServices).fork(t, 1)
 	c.merge("db")
-	c.approveAll(c.promote("eu", "db"), "interrupt")
+	c.approveAll(c.promote("eu", "db"), cancellation)
 	c.approveAll(c.rollBack(regionStage, "db"), noFault)
 	run := c.runs[len(c.runs)-1]
 	run.attempt++

@@ -19,6 +19,8 @@ var moves = []struct {
 	{"setting", 3, (*company).changeSetting},
 	{"settings while the source is ahead", 2, func(c *company) { c.workWhileAhead(2) }},
 	{"setting after a rollback", 1, (*company).changeSettingAfterRollback},
+	{"setting after a failed or cancelled release", 2, func(c *company) { c.changeSettingAfter(c.anyFault()) }},
+	{"rollback in one region before the other gets the release", 2, (*company).rollBackFirstRegion},
 	{"release that is only a setting", 1, (*company).withdrawSetting},
 	{"restored setting", 1, (*company).restoreSetting},
 	{"unmerged hotfix", 1, (*company).keepUnmergedHotfix},

@@ -44,9 +44,13 @@ type deployJob struct {
 // A fault is the step of enginetest that disturbs a Unit.
 type fault string
 
-const noFault fault = ""
+const (
+	noFault      fault = ""
+	failure      fault = "break"
+	cancellation fault = "interrupt"
+)
 
-func (c *company) anyFault() fault { return anyOf[fault](c, "break", "interrupt") }
+func (c *company) anyFault() fault { return anyOf(c, failure, cancellation) }
 
 // start starts a manual run at the head of main, and returns its jobs that wait for an approver.
 func (c *company) start(form map[string]string, ask asker) []*deployJob {
@@ -165,7 +169,7 @@ func (c *company) deploy(job *deployJob, f fault) {
 	}
 	for _, s := range c.Starts() {
 		if s.Unit == victim && !s.Succeeded {
-			done.Disturbed = true
+			done.Disturbed, done.Cancelled = true, f == cancellation
 			c.Do("drift " + victim + " " + partlyChanged(c.Live(victim), s))
 		}
 	}

@@ -133,7 +133,9 @@ func anyOf[T any](c *company, choices ...T) T { return choices[c.random.IntN(len
 func (c *company) chance(outOf int) bool { return c.random.IntN(outOf) == 0 }
 
 // anyTarget returns a choice of the form. It prefers one region, so that the moves meet.
-func (c *company) anyTarget() string { return anyOf(c, "eu", "eu", "eu", regionStage, regionStage) }
+func (c *company) anyTarget() string {
+	return anyOf(c, "eu", "eu", "eu", "us", regionStage, regionStage)
+}
 
 // troubledShop returns a shop whose promotion to eu is suspended, or else any.
 func (c *company) troubledShop() string {

@@ -15,8 +15,8 @@ type Job struct {
 	Succeeded bool
 	// PlacedHold is set if the job has moved the branch of holds.
 	PlacedHold bool
-	// Disturbed is set if the test has made a driver fail, or has cancelled the job.
-	Disturbed bool
+	// Disturbed is set if the test has made a driver fail, or has cancelled the job. Cancelled is set for the latter.
+	Disturbed, Cancelled bool
 }
 
 // A Start is one call of a driver. The Version of a teardown is Deleted.
@@ -47,7 +47,7 @@ func (l *Ledger) Judge(r Request, job Job) error {
 		}
 	}
 	for _, s := range job.Starts {
-		if err := l.enter(job.Environment, s, covered); err != nil {
+		if err := l.enter(job, s, covered); err != nil {
 			return fmt.Errorf("%s has started %s of %s: %w", job.Environment, s.Version, s.Unit, err)
 		}
 	}
@@ -96,6 +96,8 @@ func (l *Ledger) accept(r Request, obstacles []obstacle, job Job) (covered []str
 		at := place{job.Environment, service}
 		forbidden := slices.ContainsFunc(obstacles, func(o obstacle) bool { return o.forbids && o.service == service })
 		switch {
+		case slices.ContainsFunc(obstacles, func(o obstacle) bool { return o.suspends && o.service == service }):
+			continue
 		case v == l.entries[at].version: // a repetition
 			if r.restores && job.PlacedHold && l.mayHold(at) {
 				l.Hold(job.Environment, service)
@@ -107,6 +109,7 @@ func (l *Ledger) accept(r Request, obstacles []obstacle, job Job) (covered []str
 		default:
 			l.release(at, v)
 		}
+		l.entries[at].bySettings = r.onlySettings
 		covered = append(covered, service)
 	}
 	return covered
@@ -120,8 +123,8 @@ func (l *Ledger) mayHold(at place) bool {
 }
 
 // enter records a start, unless it is a violation.
-func (l *Ledger) enter(environment string, s Start, covered []string) error {
-	services := l.Services()
+func (l *Ledger) enter(job Job, s Start, covered []string) error {
+	environment, services := job.Environment, l.Services()
 	service := services[slices.IndexFunc(services, func(service string) bool { return slices.Contains(l.Units[service], s.Unit) })]
 	switch {
 	case s.Version != l.Version(environment, service):
@@ -129,6 +132,6 @@ func (l *Ledger) enter(environment string, s Start, covered []string) error {
 	case l.IsSuspended(environment, service) && !slices.Contains(covered, service):
 		return ErrSuspended
 	}
-	l.at(environment, service).record(s)
+	l.at(environment, service).record(s, job.Cancelled)
 	return nil
 }

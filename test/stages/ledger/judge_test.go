@@ -10,7 +10,7 @@ var testServices = []string{"billing", "orders"}
 // newAhead returns a ledger whose source runs the code 2 of both services, and prod the code 1 with the zone 1.
 func newAhead(t *testing.T) *Ledger {
 	t.Helper()
-	l := New(Project{Source: "dev", Targets: []string{"prod"}, Units: map[string][]string{"billing": {"billing"}, "orders": {"orders"}},
+	l := New(Project{Source: "dev", Targets: []string{"eu", "prod"}, Units: map[string][]string{"billing": {"billing"}, "orders": {"orders"}},
 		InitialSettings: map[string]Settings{"billing": {1}, "orders": {1}}}, map[string][]Number{"billing": {1}, "orders": {1}})
 	carryOut(t, l, "dev", l.Merge(map[string]Number{"billing": 2, "orders": 2}))
 	return l
@@ -53,6 +53,21 @@ func TestJudge(t *testing.T) {
 			return l.Settings("prod", "orders")
 		}
 	}
+	settingAfter := func(cancelled bool) func(*Ledger) Request {
+		return func(l *Ledger) Request {
+			v := Version{2, Settings{1}}
+			l.release(place{"prod", "orders"}, v)
+			l.at("prod", "orders").record(Start{Unit: "orders", Version: v}, cancelled)
+			return setting(nil)(l)
+		}
+	}
+	afterRollbackInEU := func(names ...string) func(*Ledger) Request {
+		return func(l *Ledger) Request {
+			l.release(place{"eu", "orders"}, Version{2, Settings{1}})
+			l.restore(place{"eu", "orders"}, Version{1, Settings{1}})
+			return l.Promotion("prod", names, []string{"orders"})
+		}
+	}
 	orders := func(code, zone Number) map[string]Version {
 		return map[string]Version{"orders": {code, Settings{zone}}}
 	}
@@ -71,6 +86,12 @@ func TestJudge(t *testing.T) {
 		{"a setting brings unreleased code", setting(nil), orders(2, 3), ErrUnasked},
 		{"a setting comes without its code", setting(map[string]Number{"orders": 3}), orders(1, 3), ErrUnasked},
 		{"a job succeeds without its setting", setting(map[string]Number{"orders": 3}), nil, ErrGreen},
+		{"a setting completes a failed release", settingAfter(false), orders(2, 3), nil},
+		{"a setting leaves a failed release", settingAfter(false), nil, ErrRefused},
+		{"a setting completes a cancelled release", settingAfter(true), orders(2, 3), ErrUnasked},
+		{"a setting deploys only the cancelled release", settingAfter(true), orders(2, 1), ErrSuspended},
+		{"a target gets the release that another has rolled back", afterRollbackInEU(), orders(2, 1), ErrUnasked},
+		{"it gets that release by name", afterRollbackInEU("orders"), orders(2, 1), nil},
 	} {
 		l := newAhead(t)
 		if err := deploy(l, "prod", tt.request(l), tt.deployed); !errors.Is(err, tt.want) {

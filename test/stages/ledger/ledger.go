@@ -9,6 +9,8 @@
 //   - A request is carried out in full, unless an obstacle that the ledger knows explains why not. An obstacle excuses only its own
 //     service and those that wait with it, unless the job refuses the request as a whole.
 //   - A request for settings changes no code, and fails if a setting cannot do without unreleased code. A release keeps the settings.
+//   - A request for settings completes a release that has failed, and never one that was cancelled.
+//   - A promotion that names no service brings no code that another target has rolled back.
 //   - A plan that was read is not released once one of its services has got another version.
 //
 // A test makes a [Request] when a person starts a run, and passes each job of that run to [Ledger.Judge]. A job that runs again, and a
@@ -69,6 +71,10 @@ type entry struct {
 	deployed map[string]Version
 	failed   map[string]bool
 	held     bool
+	// broken are those of the failed Units whose last start had the version, and was not cancelled.
+	broken map[string]bool
+	// bySettings is set if the last request that has covered the service was one for settings.
+	bySettings bool
 	// initial are its first settings, and edits the merged changes of them, oldest first.
 	initial Settings
 	edits   []edit
@@ -81,7 +87,7 @@ func New(p Project, releases map[string][]Number) *Ledger {
 	l := &Ledger{Project: p, entries: map[place]*entry{}, merged: map[string]Number{}}
 	for _, environment := range append([]string{p.Source}, p.Targets...) {
 		for service, units := range p.Units {
-			e := &entry{initial: p.InitialSettings[service], deployed: map[string]Version{}, failed: map[string]bool{}}
+			e := &entry{initial: p.InitialSettings[service], deployed: map[string]Version{}, failed: map[string]bool{}, broken: map[string]bool{}}
 			for _, code := range releases[service] {
 				e.version, l.merged[service] = e.atMerge(code), code
 				e.standing = append(e.standing, e.version)
@@ -147,6 +153,7 @@ func (l *Ledger) release(at place, v Version) {
 	e := l.entries[at]
 	e.version, e.withdrawn, e.tried = v, Deleted, false
 	e.changes++
+	clear(e.broken)
 }
 
 // restore returns a place to an earlier version, and holds it there.
@@ -190,11 +197,15 @@ func (e *entry) previous() (Version, bool) {
 	return Deleted, false
 }
 
-// record notes a start of one of the Units.
-func (e *entry) record(s Start) {
+// record notes a start of one of the Units, in a job that may have been cancelled.
+func (e *entry) record(s Start, cancelled bool) {
 	e.tried = true
+	delete(e.broken, s.Unit)
 	if !s.Succeeded {
 		e.failed[s.Unit] = true
+		if !cancelled {
+			e.broken[s.Unit] = true
+		}
 		return
 	}
 	delete(e.failed, s.Unit)

@@ -12,6 +12,8 @@ type Request struct {
 	versions map[string]Version
 	// restores is set for a rollback.
 	restores bool
+	// onlySettings is set for a request for settings.
+	onlySettings bool
 	// mustFail is set if the request cannot be carried out, although it leaves no service pending.
 	mustFail bool
 	// takesWhatIsReady is set for a promotion that names no service. It must leave out those with an initial obstacle, and go on.
@@ -30,6 +32,8 @@ type obstacle struct {
 	service, reason string
 	// forbids is set if the version of the service must not change.
 	forbids bool
+	// suspends is set if its present version must not be deployed either.
+	suspends bool
 }
 
 // Covers returns the services of the request, sorted.
@@ -53,6 +57,13 @@ func (r Request) with(obstacles ...obstacle) Request {
 
 // HasObstacle reports whether the request may be refused now.
 func (r Request) HasObstacle() bool { return len(r.allObstacles()) > 0 }
+
+// watching returns a copy with further obstacles, which count from the start of the run and whenever they arise.
+func (r Request) watching(find func() []obstacle) Request {
+	earlier := r.obstacles
+	r.obstacles = func() []obstacle { return slices.Concat(earlier(), find()) }
+	return r.with(find()...)
+}
 
 func (r Request) allObstacles() []obstacle {
 	if r.obstacles == nil {
@@ -85,10 +96,11 @@ func (l *Ledger) Promotion(environment string, names, documented []string) Reque
 	for _, service := range l.withProducers(names) {
 		r.versions[service] = l.offered(environment, service, l.Version(l.Source, service).Code)
 	}
-	if len(names) == 0 {
-		r = l.whatIsReady(environment, documented)
+	if len(names) > 0 {
+		return l.planned(environment, r)
 	}
-	return l.planned(environment, r)
+	r = l.whatIsReady(environment, documented)
+	return l.planned(environment, r).watching(func() []obstacle { return l.withdrawnElsewhere(environment, r.versions) })
 }
 
 // Release asks for code of a service that the source has run before its present one. Its producer must not have changed since, and
@@ -142,7 +154,7 @@ func (l *Ledger) whatIsReady(environment string, services []string) Request {
 		v := l.offered(environment, service, l.Version(l.Source, service).Code)
 		returns := v != l.Version(environment, service) && l.wasWithdrawn(0, place{environment, service}, v)
 		switch {
-		case !returns && !l.IsHeld(l.Source, service):
+		case !returns && !l.isWithdrawnElsewhere(environment, service, v.Code) && !l.IsHeld(l.Source, service):
 			r.versions[service] = v
 		case l.IncludesProducer:
 			r = r.with(obstacle{service: service, reason: "was rolled back"})

@@ -63,7 +63,8 @@ func (l *Ledger) Settings(environment, service string) Request {
 	if len(edits) == 1 && edits[0].withCode && refusal == "" {
 		refusal = "has only a setting that waits for its code"
 	}
-	r := l.planned(environment, Request{versions: map[string]Version{service: v}, mustFail: refusal != ""})
+	r := l.planned(environment, Request{versions: map[string]Version{service: v}, onlySettings: true, mustFail: refusal != ""})
+	r = r.watching(func() []obstacle { return l.cancelledRelease(environment, service) })
 	if refusal != "" {
 		return r.with(obstacle{service: service, reason: refusal, forbids: true})
 	}
@@ -72,6 +73,18 @@ func (l *Ledger) Settings(environment, service string) Request {
 		return r.with(obstacle{service: service, reason: "has a setting that came with unreleased code"})
 	}
 	return r
+}
+
+// cancelledRelease returns the obstacle of a request for settings whose service has a suspended promotion of another kind, unless that has
+// failed. The ledger leaves it to the job if the promotion has no new code, or may have stopped at the failure of a producer.
+func (l *Ledger) cancelledRelease(environment, service string) []obstacle {
+	e := l.at(environment, service)
+	if !l.IsSuspended(environment, service) || e.bySettings || len(e.broken) > 0 {
+		return nil
+	}
+	hasNewCode := slices.ContainsFunc(l.Units[service], func(unit string) bool { return e.deployed[unit].Code != e.version.Code })
+	producerFailed := l.Producer[service] != "" && len(l.at(environment, l.Producer[service]).broken) > 0
+	return []obstacle{{service: service, reason: "has a cancelled promotion", suspends: hasNewCode && !producerFailed}}
 }
 
 // withEdits returns the wanted version with the edits that it lacks, apart from new lines of unreleased code. If one of them cannot be
