@@ -97,39 +97,44 @@ func serveSSH(conn net.Conn, cfg *ssh.ServerConfig) {
 	}
 }
 
+// newUserKey returns the file of a new private key, and its public key.
+func newUserKey(t *testing.T) (string, ssh.PublicKey) {
+	t.Helper()
+	public, private, err := ed25519.GenerateKey(rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	block, err := ssh.MarshalPrivateKey(private, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "key")
+	if err := os.WriteFile(path, pem.EncodeToMemory(block), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	key, err := ssh.NewPublicKey(public)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path, key
+}
+
+// knownHosts returns a file that lists the key of one server.
+func knownHosts(t *testing.T, address string, key ssh.PublicKey) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "known_hosts")
+	host, port, _ := strings.Cut(address, ":")
+	gittest.Write(t, path, "["+host+"]:"+port+" "+string(ssh.MarshalAuthorizedKey(key)))
+	return path
+}
+
 func TestSSH(t *testing.T) {
 	t.Parallel()
 	remote, ids := storetest.SourceRemote(t, 2)
-	dir := t.TempDir()
-	newKey := func(name string) (string, ssh.PublicKey) {
-		public, private, err := ed25519.GenerateKey(rand.Reader)
-		if err != nil {
-			t.Fatal(err)
-		}
-		block, err := ssh.MarshalPrivateKey(private, "")
-		if err != nil {
-			t.Fatal(err)
-		}
-		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, pem.EncodeToMemory(block), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		key, err := ssh.NewPublicKey(public)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return path, key
-	}
-	keyFile, key := newKey("user")
-	otherFile, otherKey := newKey("other")
+	keyFile, key := newUserKey(t)
+	otherFile, otherKey := newUserKey(t)
 	address, host := sshServer(t, key)
-	knownHosts := func(name string, key ssh.PublicKey) string {
-		path := filepath.Join(dir, name)
-		h, port, _ := strings.Cut(address, ":")
-		gittest.Write(t, path, "["+h+"]:"+port+" "+string(ssh.MarshalAuthorizedKey(key)))
-		return path
-	}
-	known, wrong := knownHosts("known_hosts", host), knownHosts("wrong_hosts", otherKey)
+	known, wrong := knownHosts(t, address, host), knownHosts(t, address, otherKey)
 
 	url := "ssh://git@" + address + remote
 	s := storetest.Open(t, gitstate.Options{RemoteURL: url, Credentials: transport.Credentials{SSHKeyFile: keyFile, KnownHostsFiles: []string{known}}})

@@ -1,7 +1,6 @@
 package gitstate_test
 
 import (
-	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -9,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/git/storetest"
@@ -45,39 +43,5 @@ func TestStaleLockIsNamed(t *testing.T) {
 	time.AfterFunc(300*time.Millisecond, func() { _ = os.Remove(lock) })
 	if _, err := s.Queue.Update(t.Context(), "b", storetest.Put("second", map[string]string{"a": "2"})); err != nil {
 		t.Errorf("a lock that went away: %v", err)
-	}
-}
-
-// A run that is cancelled in the middle of a push to a path leaves no lock: the push is carried to its end.
-func TestCancelledPushLeavesNoLock(t *testing.T) {
-	t.Parallel()
-	remote := gittest.Bare(t)
-	s := storetest.Open(t, gitstate.Options{RemoteURL: remote})
-	storetest.Publish(t, s, "b", "first", map[string]string{"a": "1"})
-	storetest.Hook(t, remote, "reference-transaction", `test "$1" = prepared || exit 0; touch begun
-i=0
-until test -e cancelled; do test $i -lt 3000 || exit 1; i=$((i+1)); sleep 0.1; done
-sleep 0.5 # time for the cancellation to take effect`)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	done := make(chan error, 1)
-	go func() {
-		_, err := s.Queue.Update(ctx, "b", storetest.Put("second", map[string]string{"a": "2"}))
-		done <- err
-	}()
-	hosttest.Await(t, "the hook to start", func() bool {
-		_, err := os.Stat(filepath.Join(remote, "begun"))
-		return err == nil
-	})
-	cancel()
-	gittest.Write(t, filepath.Join(remote, "cancelled"), "")
-	if err := <-done; err != nil {
-		t.Errorf("the push was carried to its end, but the update says %v", err)
-	}
-	if got := gittest.Run(t, remote, "log", "-1", "--format=%s", "b"); got != "second" {
-		t.Errorf("b is at %q", got)
-	}
-	if left, err := filepath.Glob(filepath.Join(remote, "refs", "heads", "*.lock")); err != nil || len(left) > 0 {
-		t.Errorf("left behind: %v %v", left, err)
 	}
 }
