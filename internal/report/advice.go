@@ -34,6 +34,7 @@ const (
 	StepReleaseFix // Object names the commits, and the Remedy is the lift of its Fix
 	StepDeployRollback
 	StepRun
+	StepRunHeld
 	StepRetry
 	StepRepair
 	StepFinishDeletion
@@ -92,6 +93,7 @@ var stepRemarks = map[Step]string{
 	StepReleaseFix:       "gives up the failed rollback of {units}, if a fix is in {object}",
 	StepDeployRollback:   "the rollback of {units} is not deployed yet",
 	StepRun:              "runs {units}",
+	StepRunHeld:          "runs {units} in spite of the hold",
 	StepRepair:           "none ready; evidence was changed: see INVALID",
 	StepFinishDeletion:   "finishes the deletion of {units}",
 	StepContinueRollback: "continues the rollback of {units}",
@@ -147,7 +149,7 @@ func (e EnvironmentStatus) remedyFor(a Advice, units []string) *remedy.Remedy {
 	case StepApprove:
 		converge.Approval = remedy.SomeCode
 		return new(e.Services.Selecting(converge, units))
-	case StepRetry, StepApplyFree:
+	case StepRunHeld, StepRetry, StepApplyFree:
 		return new(e.Services.Selecting(converge, units))
 	case StepPromote:
 		return &promote

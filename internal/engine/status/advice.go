@@ -65,7 +65,7 @@ func (a *adviser) forUnit(ctx context.Context, row *report.UnitOverview) report.
 	case row.Has(report.FlagPending) && a.view.Origins().Hold(row.Unit).RolledBack:
 		return a.convergeAll(report.StepDeployRollback, row.Unit)
 	case row.Has(report.FlagPending):
-		return a.convergeAll(report.StepRun, row.Unit)
+		return a.run(row.Unit)
 	case a.proposed[row.Unit] != "":
 		return report.Advice{Step: report.StepMerge, Object: a.proposed[row.Unit]}
 	case row.Has(report.FlagBlocked) && (row.Has(report.FlagHeld) || !row.Has(report.FlagUndeployed)): // a push replaces the blocked plan
@@ -99,7 +99,7 @@ func (a *adviser) forEnvironment(o outlook) report.Advice {
 
 // testsOf returns the Units that rerun after a row's Unit, if its advice is a converge with a selection. It omits those that a hold stops.
 func (a *adviser) testsOf(row *report.UnitOverview) []string {
-	if !slices.Contains([]report.Step{report.StepApprove, report.StepRetry, report.StepApplyFree}, row.Advice.Step) {
+	if !slices.Contains([]report.Step{report.StepApprove, report.StepRunHeld, report.StepRetry, report.StepApplyFree}, row.Advice.Step) {
 		return nil
 	}
 	return slices.DeleteFunc(a.graph.WithTests([]string{row.Unit}), func(name string) bool {
@@ -131,6 +131,19 @@ func (a *adviser) hasLockedProducer(unit string) bool {
 		lease, leased := a.leases[name]
 		return leased && !lease.Report.Ended
 	})
+}
+
+// run returns the step that deploys the published work of a Unit. A manual hold on the Unit or on a producer stops a converge without names.
+func (a *adviser) run(unit string) report.Advice {
+	if len(a.view.Holds) == 0 || !hasManualHold(a.view, a.graph.WithProducers([]string{unit})) {
+		return a.convergeAll(report.StepRun, unit)
+	}
+	return a.convergeSelected(report.StepRunHeld, unit)
+}
+
+// hasManualHold reports whether a manual hold covers one of some Units.
+func hasManualHold(view *environment.View, units []string) bool {
+	return slices.ContainsFunc(units, func(name string) bool { return len(view.Origins().Hold(name).Manual) > 0 })
 }
 
 // convergeAll returns a step whose converge has no selection, and does the published work of a Unit.

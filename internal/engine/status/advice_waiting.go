@@ -41,7 +41,7 @@ func (a *adviser) forWaiting(row *report.UnitOverview) report.Advice {
 	case unresolved && !producersDeployed(state, row.Unit, awaited.producers):
 		return report.Advice{Step: report.StepAwaitProducers}
 	case a.outlook.undeployed == nil && !a.view.Gated(): // its values exist now, and it needs no pushed documents
-		return report.Advice{Step: report.StepRun}
+		return a.run(row.Unit)
 	}
 	return a.apply(row.Unit)
 }

@@ -64,7 +64,7 @@ func (r *Reader) AfterRecovery(ctx context.Context, view *environment.View, unlo
 	isPromoted, hasHolds := view.IsPromoted(), len(view.Holds) > 0
 	if (isPromoted || hasHolds) && hasPublishedWork(view, view.State.Names()) { // a promotion or a rollback is unfinished
 		next := new(remedy.Converging(view.Environment))
-		if isPromoted {
+		if isPromoted || hasManualHold(view, unlocked) {
 			unlocked = slices.DeleteFunc(slices.Clone(unlocked), func(name string) bool { return view.State.Unit(name) == nil })
 			if len(unlocked) == 0 {
 				return nil
@@ -82,12 +82,12 @@ func (r *Reader) AfterRecovery(ctx context.Context, view *environment.View, unlo
 	return new(remedy.Converging(view.Environment))
 }
 
-// convergeOf returns the converge of some whole services in a promoted environment. Without a selection, it would also deploy the
-// releases that other teams have cancelled.
+// convergeOf returns the converge of some whole services. Without a selection, it would also deploy the releases that other teams have
+// cancelled, and a manual hold would stop it.
 func convergeOf(view *environment.View, units []string) *remedy.Remedy {
 	named := selection.NamedServices(view.State).Select(units)
 	next := new(remedy.Converging(view.Environment))
-	if len(unitsBesides(view, units)) > 0 {
+	if len(unitsBesides(view, units)) > 0 || hasManualHold(view, units) {
 		next.Services, next.Units, next.Covered = named.Services, named.Units, units
 	}
 	return next
@@ -120,7 +120,8 @@ func resumeByPromotion(view *environment.View, o outlook) *report.Resumption {
 	}
 	next := &report.Resumption{Environment: view.Environment, Source: p.Source, Changes: changedUnits(p.Changes),
 		Held: stoppedAt(o.promoting, p.Held), Unclean: p.Unclean, Refused: p.Error != ""}
-	if next.Next = promotionOf(view, o); next.Next == nil && hasPublishedWork(view, view.State.Names()) {
+	free := slices.DeleteFunc(slices.Clone(view.State.Names()), func(name string) bool { return hasManualHold(view, []string{name}) })
+	if next.Next = promotionOf(view, o); next.Next == nil && hasPublishedWork(view, free) {
 		next.Next = new(remedy.Converging(view.Environment))
 	}
 	return next

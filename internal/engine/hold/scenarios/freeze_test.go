@@ -56,10 +56,10 @@ func TestFreeze(t *testing.T) {
 	enginetest.Table{
 		Given: twoStacks,
 		Rows: []enginetest.Row{{
-			Name:     "a converge deploys published work to its end",
+			Name:     "a converge by name deploys published work to its end",
 			Given:    "release shop v2; push; apply -e dev --authored",
 			Succeeds: "hold -e dev --reason freeze",
-			Then: `deploy dev --authored=false; live dev/shop/api v2; live dev/shop/web v2 input=v2; live dev/blog/api v1
+			Then: `deploy dev --authored=false --service shop; live dev/shop/api v2; live dev/shop/web v2 input=v2; live dev/blog/api v1
 				live dev/blog/web v1 input=v1; deploy dev; stderr RESULT CLEAN`,
 		}, {
 			Name:   "a new Unit stays out",

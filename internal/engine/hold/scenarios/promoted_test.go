@@ -10,9 +10,9 @@ func TestHoldInAPromotedEnvironment(t *testing.T) {
 	enginetest.Table{
 		Given: "services; deploy dev; promote -e prod",
 		Rows: []enginetest.Row{{
-			Name:     "a published promotion finishes",
+			Name:     "a published promotion is finished by name",
 			Succeeds: "hold -e prod --reason freeze",
-			Then:     "deploy prod; live prod/orders/web v1 input=v1; live prod/billing/web v1 input=v1",
+			Then:     "deploy prod; ran none; run-printed converge --yes; live prod/orders/web v1 input=v1; live prod/billing/web v1 input=v1",
 		}, {
 			Name: "a job holds one service, and a promotion of all releases the other",
 			Given: `deploy prod; job environment=prod operation=hold services=orders reason=incident

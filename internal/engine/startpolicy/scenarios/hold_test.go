@@ -66,3 +66,54 @@ func TestPublishedChangeDuringAHold(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// Any CI system may start the command converge for a push. api depends on migrate, and blog is another service.
+func TestCommandOverridesAHoldOnlyByName(t *testing.T) {
+	const (
+		cancelled = "release migrate v2; release api v2; push; apply -e dev --authored; "
+		failed    = "release api v2; push; break dev/api; ! " + converge + "; mend dev/api; "
+		hold      = "hold -e dev --unit api --reason bad"
+		freeze    = "hold -e dev --reason freeze"
+		advice    = "run-printed converge --yes; live dev/api v2"
+	)
+	enginetest.Table{
+		Steps: steps,
+		Given: "unit dev/migrate; unit dev/api; set dev/api spec.dependsOn [migrate]; unit dev/blog; stack dev/shop; deploy dev",
+		Rows: []enginetest.Row{{
+			Name: "a failed release is not repeated", Given: failed + hold + "; release blog v2; push",
+			LeavesOut: "! " + converge, Says: "failed in an earlier run", Then: "ran dev/blog", Allows: advice,
+		}, {
+			Name: "a published release does not start", Given: cancelled + freeze,
+			Skips: converge, Says: "on hold", Allows: advice,
+		}, {
+			Name: "files name no Unit", Given: cancelled + freeze,
+			Skips: converge + " --file deployment/environments/dev/units/blog.yaml", Says: "on hold", Allows: advice,
+		}, {
+			Name: "a name also selects the producers", Given: cancelled + "release blog v2; push; apply -e dev --authored; " + freeze,
+			Succeeds: converge + " --unit api", Then: "ran dev/migrate dev/api",
+		}, {
+			Name: "the name of a Stack", Given: "release shop v2; push; apply -e dev --authored; " + freeze,
+			Skips: converge, Says: "converge -e dev --service shop", Allows: "run-printed converge --yes; live dev/shop/web v2 input=v2",
+		}, {
+			Name: "the failure of a free Unit is repeated", Given: failed + "hold -e dev --unit blog --reason bad",
+			Succeeds: converge, Then: "ran dev/api",
+		}, {
+			Name: "a rollback needs no name", Given: "release api v2; deploy dev; " + freeze + "; rollback -e dev --unit api --to previous --reason slow --yes",
+			Succeeds: converge, Then: "live dev/api v1",
+		}, {
+			Name: "the advice of status", Given: cancelled + freeze, Succeeds: "status -e dev", Then: advice,
+		}, {
+			Name: "the advice of status after a failure", Given: failed + hold, Succeeds: "status -e dev", Then: advice,
+		}, {
+			Name: "the advice of status for a free Unit behind a held one", Given: cancelled + "hold -e dev --unit migrate --reason bad",
+			Succeeds: "status -e dev", Then: advice,
+		}, {
+			Name: "the advice of apply", Given: cancelled + hold, Succeeds: "apply -e dev --authored", Then: advice,
+		}, {
+			Name: "the advice of a recovery", Given: "release api v2; push; apply -e dev --authored; lock dev/api; " + freeze,
+			Succeeds: "manual passes operation=recover unit=api confirm-stopped=true fail-on=", Then: "follow converge; ran dev/api",
+		}, {
+			Name: "a plan predicts it", Given: cancelled + freeze, Succeeds: "plan -e dev", Then: "prints on hold",
+		}},
+	}.Run(t)
+}
