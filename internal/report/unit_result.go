@@ -49,6 +49,8 @@ type UnitStatus struct {
 	Release ReleaseName
 	// Restored is set by a rollback for the Units that it has restored. Its hold refuses their documents.
 	Restored bool
+	// OnManualHold is set after a publication. The command converge then deploys the Unit only by name.
+	OnManualHold bool
 }
 
 // UnitRecords describes the records of a Unit on the observed branch. The result of a task has only those that the task has written.

@@ -40,6 +40,7 @@ type Standings struct {
 	Invalid       []string // their evidence was changed
 	Failed, Other []string // Other have an unknown state
 	Restored      bool     // a rollback has restored one of the Units
+	ReadyOnHold   bool     // a manual hold covers one of the Ready Units
 }
 
 // Standing groups Units by their state after the run.
@@ -61,6 +62,7 @@ func Standing(results []UnitResult) Standings {
 			n.Invalid = append(n.Invalid, r.Unit)
 		case r.State == Ready:
 			n.Ready = append(n.Ready, r.Unit)
+			n.ReadyOnHold = n.ReadyOnHold || r.OnManualHold
 		default:
 			n.Other = append(n.Other, r.Unit)
 		}
@@ -78,8 +80,12 @@ func (n Standings) Left(environment string) string {
 	var parts []string
 	if len(n.Ready) > 0 {
 		next := "run converge"
-		if n.Restored {
-			next = "the rollback is not deployed yet; run " + remedy.Resuming(environment).Short()
+		switch resume := remedy.Resuming(environment); {
+		case n.Restored:
+			next = "the rollback is not deployed yet; run " + resume.Short()
+		case n.ReadyOnHold:
+			resume.Units = n.Ready
+			next = "to deploy in spite of the hold, run " + resume.Short()
 		}
 		parts = append(parts, fmt.Sprintf("%s ready (%s): %s", wording.Count(len(n.Ready), "unit"), wording.Some(n.Ready, 5), next))
 	}
