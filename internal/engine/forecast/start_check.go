@@ -12,7 +12,8 @@ import (
 
 // followStartRules makes a plan of all documents ask the rules of the converge that it predicts. For a pull request, that is a push.
 func (p *planning) followStartRules(ctx context.Context) {
-	r := startpolicy.Request{Selects: p.units().ByName(), Documents: p.applier.Documents(), Whole: true}
+	byName := p.units().ByName()
+	r := startpolicy.Request{Trigger: startpolicy.Command, Selects: byName, ByName: byName, Documents: p.applier.Documents(), Whole: true}
 	if p.request.Unmerged {
 		r.Trigger = startpolicy.Routine
 	}
