@@ -20,12 +20,21 @@ import (
 // them is held, and the run that deploys a rollback reads no documents.
 func followsHolds(view *environment.View) bool { return len(view.Holds) > 0 }
 
+// hasFollowers reports whether a build without documents has followers even without promotion.
+func (r Request) hasFollowers(view *environment.View) bool {
+	return followsHolds(view) || len(r.Followers) > 0
+}
+
 // addFollowers adds the Units without a document to the input of a build. For these Units and for frozen ones, it also sets the
 // recorded references that they follow.
 func (e Expansion) addFollowers(ctx context.Context, view *environment.View, in *desired.Input) {
 	in.Follows = map[string]references.Record{}
 	abandoned := e.abandonedWaits(view)
+	allFollow := e.Documents.byPromotion || followsHolds(view)
 	for _, name := range view.State.Names() {
+		if !allFollow && !slices.Contains(e.builder.Request.Followers, name) {
+			continue
+		}
 		u := view.State.Unit(name)
 		inPartition := func() bool {
 			return e.Documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == e.Documents.stacksOf

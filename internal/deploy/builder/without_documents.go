@@ -31,7 +31,7 @@ func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *envi
 		return r.forPromotion(ctx, s, view, request)
 	}
 	hasWork := hasStacks || len(stalled(view)) > 0
-	if !hasWork && !followsHolds(view) && len(delayedUnits(view, request.Partition)) == 0 {
+	if !hasWork && !request.hasFollowers(view) && len(delayedUnits(view, request.Partition)) == 0 {
 		return nil, nil
 	}
 	// The partition only limits which Stacks are projected. In the Request it would mean that the documents are all of its members.

@@ -179,7 +179,7 @@ func (op *Operation) WithoutDocuments(ctx context.Context, s *environment.Scope,
 	purpose := DocumentsPurpose(s.Environment, in.Documents(), "")
 	purpose.Operation = publish.StackProgress
 	purpose.Message = report.StackProgressSubject + s.Environment
-	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has read the Stacks without an error
+	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 && len(r.Followers) == 0 { // ForStacks has read the Stacks without an error
 		purpose.Message = "Advance the rollback of " + s.Environment
 	}
 	switch {
