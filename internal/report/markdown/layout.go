@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/dispatch"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -32,6 +33,9 @@ var (
 func newLayout(run report.Run, o Options, defaultLimit int) layout {
 	o.Limit = o.limit(defaultLimit)
 	run = report.Shown(run)
+	if len(run.Remaining) > 0 { // advice that repeats the page's run is only for these Units
+		o.Workflow.Run = dispatch.New(dispatch.Reapply, run.Environment, dispatch.List(dispatch.Unit, run.Remaining))
+	}
 	return layout{Options: o, run: run, groups: phrase.GroupingOf(run)}
 }
 
