@@ -3,9 +3,11 @@ package workflow
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/dispatch"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -13,11 +15,15 @@ import (
 
 // Problems describes the error of a job.
 func Problems(err error) []report.Problem {
-	if errors.Is(err, context.Canceled) {
-		return []report.Problem{{Severity: report.Error,
-			Message: "the run was cancelled; completed work is published, and the next run resumes from there", Fix: "run the job again"}}
+	if !errors.Is(err, context.Canceled) {
+		return report.Problems(err)
 	}
-	return report.Problems(err)
+	fix := "run the job again"
+	if cancelled, ok := errors.AsType[*converge.CancelledError](err); ok {
+		fix = "run the workflow with " + string(dispatch.Reapply) + " for " + strings.Join(cancelled.Remaining, ",")
+	}
+	return []report.Problem{{Severity: report.Error,
+		Message: "the run was cancelled; completed work is published, and the next run resumes from there", Fix: fix}}
 }
 
 // problemsInForm describes an error with the fields of the form in place of the inputs and flags that they set.

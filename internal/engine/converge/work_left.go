@@ -4,11 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/lists"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/undeclared"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // WorkLeft returns the Units outside a finished run that still have work and are not on hold, sorted. After a request with documents,
@@ -21,7 +18,7 @@ func (op *Operation) WorkLeft(ctx context.Context, r Request, run report.Run) (u
 	if r.hasDocuments() {
 		units, err = op.pendingUnits(ctx, r)
 	} else {
-		units = op.outdatedConsumers(ctx, view, report.Named(run, report.Applied))
+		units = workset.OutdatedReaders(ctx, op.Environments, view, report.Named(run, report.Applied))
 	}
 	reported := report.UnitNames(run.Units)
 	slices.Sort(units)
@@ -45,19 +42,4 @@ func (op *Operation) pendingUnits(ctx context.Context, r Request) (units []strin
 		}
 	}
 	return units, nil
-}
-
-// outdatedConsumers returns the consumers of some producers that a converge would give new values.
-func (op *Operation) outdatedConsumers(ctx context.Context, view *environment.View, producers []string) (units []string) {
-	for _, producer := range producers {
-		units = lists.AppendNew(units, view.State.Consumers(producer)...)
-	}
-	removals := undeclared.Find(ctx, op.Environments, view, nil)
-	return slices.DeleteFunc(units, func(name string) bool {
-		status, _ := view.State.Status(name) // the Unit's own runs report an unreadable record
-		attempt, _ := view.State.Attempt(name)
-		hasNewDocument := status.Condition == observed.Ready && attempt == nil
-		hasWork := status.Outdated || hasNewDocument
-		return !hasWork || removals.Has(ctx, name)
-	})
 }

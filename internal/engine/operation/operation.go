@@ -64,6 +64,8 @@ type Outcome struct {
 	Drift *report.Run
 	// Repaired are the drifted Units that were reapplied.
 	Repaired []string
+	// Readers are the Units that are to follow a reconcile with DeploysReaders. They are nil if no value of theirs has changed.
+	Readers []string
 }
 
 // A Draft is what a converge would find after a change that was not published.

@@ -2,7 +2,9 @@ package reconcile
 
 import (
 	"context"
+	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -41,5 +43,17 @@ func (op *Operation) effectsOf(ctx context.Context, view *environment.View, r Re
 	default:
 		e.Add(report.EffectDeploy, reason.AppliesPublished.Introducing(w.status.Reason), r.Unit)
 	}
+	if w.action == report.Apply && len(obstacles) == 0 {
+		e.Add(report.EffectDeployIfChanged, reason.MayFollow.List(), op.mayFollow(ctx, view, r)...)
+	}
 	return e, nil
+}
+
+// effectIDs identifies the effects of a request, which may be nil. A reader gets only new values, which need no preview.
+func effectIDs(view *environment.View, e *report.Effects) []operation.EffectID {
+	if e == nil {
+		return nil
+	}
+	isReader := func(effect report.Effect) bool { return effect.Action == report.EffectDeployIfChanged }
+	return operation.DesiredIDs(view, &report.Effects{Units: slices.DeleteFunc(slices.Clone(e.Units), isReader)})
 }

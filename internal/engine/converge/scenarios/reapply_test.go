@@ -133,9 +133,6 @@ func TestReapplyWarnsOfTheWorkThatItLeaves(t *testing.T) {
 			Name: "also after a run without documents", Given: "rotate; release cache v2; push",
 			Succeeds: reapply + "units=db authored=false", Prints: warns("`app`"),
 		}, {
-			Name: "and after the form's reapply of one Unit", Given: "rotate; route unit=db",
-			Succeeds: "deliver unit=db", Prints: warns("`app`"),
-		}, {
 			Name: "a merge whose job it has displaced", Given: "release shop v2; push",
 			Succeeds: reapply + "units=cache", Prints: warns("`shop/api` and `shop/web`"), Then: "ran dev/cache; step; live dev/shop/web v2 input=v2",
 		}, {
