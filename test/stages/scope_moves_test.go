@@ -30,6 +30,7 @@ var moves = []struct {
 	{"rollback of a stage to a commit", 1, (*company).rollBackToCommit},
 	{"rollback of the database", 1, (*company).rollBackDatabase},
 	{"converge", 1, (*company).finish},
+	{"reapply", 3, (*company).reapplyAny},
 	{"approval", 3, (*company).approveAny},
 	{"repeated job", 2, (*company).repeatJob},
 	{"repeated run", 2, (*company).repeatRun},

@@ -40,7 +40,7 @@ var (
 // Judge enters a job of a request, and returns its first violation. The ledger is of no further use after one.
 func (l *Ledger) Judge(r Request, job Job) error {
 	obstacles := r.allObstacles()
-	covered := l.accept(r, obstacles, job)
+	covered := l.withoutPremature(job.Environment, r, l.accept(r, obstacles, job))
 	for _, service := range l.Services() {
 		if got, want := job.Published[service], l.Version(job.Environment, service); got != want {
 			return fmt.Errorf("%s has published %s of %s in place of %s: %w", job.Environment, got, service, want, ErrUnasked)

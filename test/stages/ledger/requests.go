@@ -12,6 +12,8 @@ type Request struct {
 	versions map[string]Version
 	// restores is set for a rollback.
 	restores bool
+	// reapplies is set for a reapply.
+	reapplies bool
 	// mustFail is set if the request cannot be carried out, although it leaves no service pending.
 	mustFail bool
 	// takesWhatIsReady is set for a promotion that names no service. It must leave out those with an initial obstacle, and go on.
