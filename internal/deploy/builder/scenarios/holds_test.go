@@ -49,7 +49,7 @@ func TestFrozenUnit(t *testing.T) {
 				release cron v2; push`,
 			LeavesOut: "promote -e prod",
 			Says:      "app is left out: it is on hold",
-			Allows:    "deploy prod; live prod/cron v2; live prod/app v1; promote -e prod --lift-hold --converge --yes; live prod/app v2",
+			Allows:    "deploy prod; live prod/cron v2; deploy prod --unit app; live prod/app v1; promote -e prod --lift-hold --converge --yes; live prod/app v2",
 		}, {
 			Name: "a value that a rollback has pinned",
 			Given: `lift-hold -e dev; release db v2; mark good desired/dev; deploy dev

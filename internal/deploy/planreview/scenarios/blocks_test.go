@@ -106,7 +106,7 @@ func TestRequiredReview(t *testing.T) {
 		}, {
 			Name:   "a change of a Unit on hold",
 			Given:  "apply -e dev --authored; hold -e dev --reason wait",
-			Blocks: "converge -e dev --yes --authored=false",
+			Blocks: "converge -e dev --yes --authored=false --unit db",
 			Says:   "db: blocked",
 			Allows: "converge -e dev --yes --authored=false --approve ${code}; live dev/db v2",
 		}, {

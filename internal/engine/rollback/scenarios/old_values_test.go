@@ -76,18 +76,18 @@ func TestStepsToThePresentValues(t *testing.T) {
 			Name:     "the hold lets a failed converge be repeated",
 			Given:    "break prod/app",
 			Succeeds: rollBackApp,
-			Then:     "follow-failing; mend prod/app; converge -e prod --yes; live prod/app v1 input=moved",
+			Then:     "follow-failing; mend prod/app; converge -e prod --yes --unit app; live prod/app v1 input=moved",
 		}, {
 			Name:     "the hold lets a blocked converge be approved",
 			Given:    "set prod spec.policy.reviewedPlan require; push; " + rollBackApp + " --converge",
 			Succeeds: "status -e prod",
-			Then: `follow-failing; live prod/app v1 input=v1; ! converge -e prod --yes; converge -e prod --yes --approve ${code}
+			Then: `follow-failing; live prod/app v1 input=v1; ! converge -e prod --yes --unit app; converge -e prod --yes --approve ${code}
 				live prod/app v1 input=moved`,
 		}, {
 			Name:     "behind a change gate, after the merge",
 			Given:    "set prod spec.changeGate pullRequest; push",
 			Succeeds: rollBackApp,
-			Then:     omitted + "; merge prod; converge -e prod --yes; follow none; merge prod; converge -e prod --yes; live prod/app v1 input=moved",
+			Then:     omitted + "; merge prod; converge -e prod --yes; follow none; merge prod; converge -e prod --yes --unit app; live prod/app v1 input=moved",
 		}, {
 			Name:     "the lift names the hold of the rollback, and so leaves a later one",
 			Succeeds: rollBackApp,

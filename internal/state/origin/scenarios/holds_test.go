@@ -25,7 +25,7 @@ func TestUnitsThatAHoldCovers(t *testing.T) {
 		}, {
 			Name: "a change that was published before the hold may finish, and no later one",
 			Given: `unset dev/shop spec.units; deploy dev; release shop v2; push; apply -e dev --authored; hold -e dev --reason audit
-				deploy dev --authored=false; live dev/shop/web v2 input=v2; release shop v3; push`,
+				deploy dev --authored=false --service shop; live dev/shop/web v2 input=v2; release shop v3; push`,
 			Skips:  "converge -e dev --yes",
 			Says:   "RESULT HELD",
 			Allows: "deploy dev --lift-hold; live dev/shop/web v3 input=v3",
