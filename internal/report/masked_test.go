@@ -19,7 +19,7 @@ const canary = "canary-4711"
 // other text is masked. A field that is new has to be masked, or to be named here.
 var plain = []string{
 	"DriversRan", "NextDestroys", "Environment", "Kind", "Operation", "Producers", "Result", "Outcome", "State", "Action", "Severity", "Verb", "Word", "Certainty",
-	"About", "Focus", "Publication", "CommentIn",
+	"About", "Focus", "Remaining", "Publication", "CommentIn",
 	"Unit", "Units", "StoppedBy", "Service", "UID", "Token", "On", "Plane", "Holds.ID", "Holds.Scope", "Holds.Lift",
 	"Ref", "DesiredRef", "ObservedRef", "Revision", "Old", "New", "DesiredBefore", "DesiredRevision", "ObservedBefore", "ObservedRevision", "SourceRevision", "ReceiptRevision",
 	"Lineage.Source", "Lineage.Selected", "Lineage.SpecificationRevision", "Lineage.SourceHead",
