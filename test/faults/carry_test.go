@@ -207,7 +207,7 @@ func TestANewDocumentStopsACarriedChain(t *testing.T) {
 	s.checkChain(t, map[string]int{"a": 2, "b": 2, "c": 2, "d": 2})
 }
 
-// A hold does not stop changes that were pending before it. The guards must say so again, on a view that has the hold.
+// A hold does not stop the pending changes that a converge names. The guards must say so again, on a view that has the hold.
 func TestAHoldRestartsACarriedChain(t *testing.T) {
 	hosttest.Long(t)
 	hosttest.AnyBuild(t)
@@ -216,7 +216,7 @@ func TestAHoldRestartsACarriedChain(t *testing.T) {
 	s.succeed(t, s.run(t, "hold", "--environment", "dev", "--reason", "creates the branch"))
 	s.succeed(t, s.run(t, "lift-hold", "--environment", "dev"))
 	s.overtake(func() { s.run(t, "hold", "--environment", "dev", "--reason", "incident") })
-	s.succeed(t, s.converge(t))
+	s.succeed(t, s.converge(t, "--unit", "d"))
 	if diff := cmp.Diff([]string{holdRef, desiredRef + " " + observedRef}, withoutLock(s.remote.pushed())); diff != "" {
 		t.Errorf("pushes since the hold (-want +got):\n%s", diff)
 	}
