@@ -44,6 +44,7 @@ func newStep(text string) (*step, error) {
 	if err != nil {
 		return nil, err
 	}
+	text = strings.TrimSpace(text) // as Kustomize does, which shortens a block scalar at the end
 	data := []byte(text)
 	if !json.Valid(data) {
 		data, _ = yaml.YAMLToJSON(data) // without it, the step is standalone
@@ -54,7 +55,9 @@ func newStep(text string) (*step, error) {
 		return s, nil
 	}
 	mayDelete := bytes.Contains(data, []byte(`"$`)) || bytes.Contains(data, []byte("null"))
-	if documents, err := factory.RF().SliceFromBytes([]byte(text)); err == nil && len(documents) == 1 && data != nil && !mayDelete {
+	hasLineBreak := bytes.Contains(data, []byte(`\n`)) // a block scalar may change when a combination is written as YAML
+	isCombinable := data != nil && !mayDelete && !hasLineBreak
+	if documents, err := factory.RF().SliceFromBytes([]byte(text)); err == nil && len(documents) == 1 && isCombinable {
 		s.form, s.fields = strategicMerge, documents[0].YNode()
 		return s, documents[0].SetName("any") // Kustomize ignores the name
 	}

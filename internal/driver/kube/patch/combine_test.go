@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/yaml"
 )
 
@@ -96,6 +97,29 @@ func TestCombinedPatchesHaveTheResultOfSingleOnes(t *testing.T) {
 	}
 	if succeeded < seeds/3 || succeeded == seeds {
 		t.Errorf("want both results and errors, got %d results", succeeded)
+	}
+}
+
+func TestCombinedPatchesKeepBlockScalars(t *testing.T) {
+	t.Parallel()
+	const identity = "kind: ConfigMap\nmetadata: {name: any}\n"
+	configMap := manifestOf("v1 ConfigMap", "name: a", "data: {z: v}")
+	for name, format := range map[string]string{
+		"a JSON Patch":                     "- op: add\n  path: /data/%s\n  value: %s",
+		"a merge that ends with the value": identity + "data:\n  %s: %s",
+		"a merge that begins with it":      "data:\n  %s: %s" + identity,
+	} {
+		for _, scalar := range []string{"|\n    text\n", "|+\n    text\n\n", "|-\n    text\n", ">-\n    a\n\n    b\n      c\n"} {
+			var patches []Patch
+			for _, key := range []string{"a", "b", "c"} {
+				patches = append(patches, Patch{Patch: fmt.Appendf(nil, "%q", fmt.Sprintf(format, key, scalar)), Target: &types.Selector{}})
+			}
+			want, wantErr := (&stream{}).run(patches, configMap)
+			got, err := Apply(patches, configMap, "")
+			if diff := cmp.Diff(want, got); diff != "" || wantErr != nil || err != nil {
+				t.Errorf("%s with %q: errors %v and %v (-want +got):\n%s", name, scalar, wantErr, err, diff)
+			}
+		}
 	}
 }
 
