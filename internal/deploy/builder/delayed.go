@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // delayedUnits returns the direct Units that a run without documents publishes once the dependencies of their external manifests are
@@ -36,8 +37,8 @@ func (b *Builder) mayReceive(ctx context.Context, r desired.Rendering, namespace
 }
 
 // unpublished returns the value of desired.Input.Unpublished.
-func (e Expansion) unpublished(ctx context.Context, view *environment.View) func() []*desired.Declaration {
-	return sync.OnceValue(func() []*desired.Declaration {
+func (e Expansion) unpublished(ctx context.Context, view *environment.View) func() []*observed.Unit {
+	return sync.OnceValue(func() []*observed.Unit {
 		return e.builder.renderer().Unpublished(ctx, view, e.Documents.Revision)
 	})
 }

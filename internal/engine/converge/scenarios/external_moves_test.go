@@ -60,6 +60,11 @@ func TestAGiverIsNotPublishedWithoutItsReceiver(t *testing.T) {
 			Given:    "write modules/jobs/old.yaml host: worker; deploy dev; " + hold + "release web v2; release jobs v2; push",
 			Succeeds: convergeDev + " --unit web", Then: "published dev/web v2; published dev/jobs v1",
 		}, {
+			Name: "an unselected Unit whose producer has that name",
+			Given: "unit dev/worker; set dev/jobs spec.materialize {type: helm, releaseName: jobs, namespace: shop, " +
+				"values: {tag: {fromReceipt: {unit: worker, pointer: /outputs/release}}}}; deploy dev; release web v2; release jobs v2; push",
+			Succeeds: convergeDev + " --unit web", Then: "published dev/web v2; published dev/jobs v1",
+		}, {
 			Name: "an unselected Unit without the name", Given: "release web v2; release jobs v2; push",
 			Succeeds: convergeDev + " --unit web", Then: "published dev/web v2; published dev/jobs v1",
 		}, {
