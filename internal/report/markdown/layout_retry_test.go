@@ -18,8 +18,10 @@ func TestRetryOfAUnitThatNeedsAReapply(t *testing.T) {
 		units []report.UnitResult
 		want  string
 	}{
-		"alone":                     {[]report.UnitResult{reapplying("api")}, "or reapply `api`."},
-		"beside another failure":    {[]report.UnitResult{reapplying("api"), {Unit: "db", Outcome: report.Failed}}, "or run the job again."},
+		"alone":                  {[]report.UnitResult{reapplying("api")}, "or reapply `api`."},
+		"beside another failure": {[]report.UnitResult{reapplying("api"), {Unit: "db", Outcome: report.Failed}}, "or run the job again."},
+		"beside one that no re-run repeats": {[]report.UnitResult{reapplying("api"), {Unit: "db", Outcome: report.Failed, Retry: report.RetryInNewRun}},
+			"or start a manual run"},
 		"a reapply of its producer": {[]report.UnitResult{reapplying("image")}, "or run the job again."},
 	} {
 		run := report.Run{Operation: report.OpConverge, Environment: "dev", Result: report.RunFailed, Units: c.units}
