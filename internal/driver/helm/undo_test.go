@@ -217,6 +217,14 @@ func TestUndoOfAWorkloadThatWasNotReady(t *testing.T) {
 	const fields = undoing + ", wait: true, timeoutSeconds: 1"
 	workload := manifestOf("apps/v1 Deployment", "name: web", "spec: {replicas: 1}")
 	first := given(deployed(aOne+workload, ""))
+	changed := manifestOf("apps/v1 Deployment", "name: web", "spec: {replicas: 1, template: {spec: {hostname: two}}}")
+	paused := func(value string) func(*world) {
+		return edited("kubectl-rollout", manifestOf("apps/v1 Deployment", "name: web", "spec: {paused: "+value+"}"))
+	}
+	heldBack := func(w *world) {
+		_, err := w.driver().Reconcile(w.t.Context(), unitOf(w.t, aTwo+changed, fields))
+		wantError(w.t, err, "paused by hand")
+	}
 	crashing := manifestOf("Pod", "name: new", "spec: {containers: [{name: app}]}\nstatus: {phase: Running, containerStatuses: [{name: app, restartCount: 1, "+
 		"state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}}]}")
 	runScenarios(t, deployingOrUndoing, map[string]scenario{
@@ -224,6 +232,8 @@ func TestUndoOfAWorkloadThatWasNotReady(t *testing.T) {
 			want: []string{originalError, notUndone, "live: a map[x:two]", "not rolled back, because only a workload that was not ready before"}},
 		"after a run that may have broken it": {given: first, chart: aTwo + workload, fields: fields, unit: with(func(u *driver.Unit) { u.Previous.MayBeAtFault = true }),
 			want: []string{originalError, notUndone, "live: a map[x:one]", "the rollback to revision 1 has failed too"}},
+		"after a release that a pause has held back": {given: then(first, paused("true"), heldBack, paused("false")), chart: aTwo + changed, fields: fields,
+			want: []string{originalError, "live: a map[x:one]", "the rollback to revision 1 has failed too"}},
 		"a failed undo has deleted the pod": {given: first, chart: aTwo + workload + crashing, fields: fields,
 			want: []string{originalError, notUndone, "wrote: delete Pod shop/new", "has failed too", "exit code 1; ", "!--previous; "}},
 	})

@@ -24,6 +24,8 @@ type Release struct {
 	// first write.
 	Objects []manifest.ID
 	Before  []*unstructured.Unstructured
+	// IsUnproven, if set, reports whether a failed release has changed a workload's pod template. Its failure is then not preexisting.
+	IsUnproven func(context.Context, manifest.ID) bool
 	// Log prints a line in the Unit's log, and Warn adds a warning to its result. Both must redact the secrets that the driver knows.
 	Log, Warn func(text string)
 }

@@ -54,6 +54,16 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 			f.unit.Previous.Payloads = func(context.Context) []driver.PublishedPayload { return payloads }
 		}
 	}
+	resumed := func(f *fixture) {
+		retrying(byHand)(f)
+		f.Edit("kubectl-rollout", deployment("paused: false"))
+		f.settings = "waitForWorkloads: true"
+	}
+	failsByItsOwnFault := func(f *fixture) {
+		if err := f.run(reconcile, two); err == nil || errors.Is(err, driver.ErrPreexisting) {
+			f.t.Errorf("want a failure that offers a rollback, got %v", err)
+		}
+	}
 	wantPaused := func(want bool) func(*fixture) {
 		return func(f *fixture) {
 			if got := manifest.ValueAt(f.Get("Deployment shop/web").Object, "/spec/paused") == true; got != want {
@@ -77,6 +87,7 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 
 		"a retry":                         {deployed: one, given: retrying(byHand), next: two, fails: resume},
 		"the retry of the first delivery": {given: retrying(adopting), next: two, fails: resume},
+		"pods that fail after the resume": {deployed: one, given: resumed, next: two, fails: "to be ready", then: failsByItsOwnFault},
 
 		"a reapply": {deployed: one, given: pausedBy("kubectl-rollout", driver.Mode{Reapply: true}), next: two,
 			plan: updated, writes: "patch Deployment web; " + applied, omits: stays, then: wantPaused(false)},
