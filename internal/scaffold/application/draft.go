@@ -18,7 +18,7 @@ type draft struct {
 	// place is the Dockerfile or directory that notes name, and sourcePath the value of --source-path.
 	place, sourcePath string
 	slots             []*slot
-	// producers are the drafts whose images it runs.
+	// producers are the drafts whose images it runs or copies.
 	producers []*draft
 	overlap   overlap
 }

@@ -199,6 +199,9 @@ func (p *proposer) draftImages(e Environment) error {
 		if path.Base(i.dockerfile) == defaultDockerfile {
 			d.sourcePath = path.Dir(i.dockerfile)
 		}
+		for _, from := range e.Sources {
+			d.producers = append(d.producers, p.draftNamed(from, i.unit)...)
+		}
 		if err := p.complete(d, e, i.unit, imageKind); err != nil {
 			return err
 		}

@@ -37,7 +37,7 @@ type Environment struct {
 	Name string
 	// Units are keyed by qualified name.
 	Units map[string]*resource.AuthoredUnit
-	// Sources are the environments whose promotions it deploys, and which come before it.
+	// Sources are the environments whose images it copies, because it deploys only their promotions.
 	Sources []string
 	// Shared reports that it serves the other environments, and so runs only the sources that name it.
 	Shared bool
