@@ -83,7 +83,7 @@ func TestCombinedPatchesHaveTheResultOfSingleOnes(t *testing.T) {
 	for seed := range uint64(seeds) {
 		patches := generator{rand.New(rand.NewPCG(seed, 0))}.patches(t)
 		want, wantErr := (&stream{namespace: "shop"}).run(patches, generatedFor())
-		got, err := Apply(patches, generatedFor(), "shop")
+		got, err := applyCombined(patches, generatedFor(), "shop")
 		if diff := cmp.Diff(want, got) + cmp.Diff(fmt.Sprint(wantErr), fmt.Sprint(err)); diff != "" {
 			var texts []string
 			for _, p := range patches {
@@ -115,7 +115,7 @@ func TestCombinedPatchesKeepBlockScalars(t *testing.T) {
 				patches = append(patches, Patch{Patch: fmt.Appendf(nil, "%q", fmt.Sprintf(format, key, scalar)), Target: &types.Selector{}})
 			}
 			want, wantErr := (&stream{}).run(patches, configMap)
-			got, err := Apply(patches, configMap, "")
+			got, err := applyCombined(patches, configMap, "")
 			if diff := cmp.Diff(want, got); diff != "" || wantErr != nil || err != nil {
 				t.Errorf("%s with %q: errors %v and %v (-want +got):\n%s", name, scalar, wantErr, err, diff)
 			}

@@ -99,6 +99,17 @@ var loadSchema = sync.OnceValue(openapi.Schema)
 // Apply applies patches in order to a stream of manifests. For selection, an object without a namespace has the given one. The objects that
 // no patch selects keep their form. Apply is safe for concurrent use.
 func Apply(patches []Patch, manifests, namespace string) (Result, error) {
+	if len(patches) <= maxSingle {
+		return (&stream{namespace: namespace}).run(patches, manifests)
+	}
+	return applyCombined(patches, manifests, namespace)
+}
+
+// maxSingle is the number of patches up to which Kustomize gets each one as it is written. Combining so few would save little time.
+const maxSingle = 20
+
+// applyCombined is Apply with the combinations of combine.go.
+func applyCombined(patches []Patch, manifests, namespace string) (Result, error) {
 	if result, err := (&stream{namespace: namespace, combines: true}).run(patches, manifests); err == nil {
 		return result, nil
 	}
