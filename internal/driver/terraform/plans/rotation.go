@@ -1,7 +1,9 @@
 package plans
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -11,8 +13,8 @@ import (
 // only the new one as a secret. The plan would show the old one unless its variable is declared sensitive, and that password stays
 // valid until the apply.
 func maskRotated(mask *driver.Masker, before, after *document.Node) {
-	if text := after.Str(); text != before.Str() && isRedacted(mask, text) {
-		maskRotatedText(mask, before.Str(), text)
+	if text := scalarText(after); text != scalarText(before) && isRedacted(mask, text) {
+		maskRotatedText(mask, scalarText(before), text)
 	}
 	for _, f := range after.Fields() {
 		if was := before.Get(f.Key); was != nil {
@@ -47,20 +49,46 @@ func maskRotatedText(mask *driver.Masker, before, after string) {
 	hasSecret := func(n *document.Node) bool {
 		return isRedacted(mask, n.Text) || slices.ContainsFunc(n.Keys(), func(key string) bool { return isRedacted(mask, key) })
 	}
-	if was == nil || is == nil || !is.Contains(hasSecret) {
+	if was == nil || is == nil || was.Kind != is.Kind || !is.Contains(hasSecret) {
 		mask.AddReplaced(before, after)
 		return
 	}
 	maskRotated(mask, was, is)
+	mask.AddReplaced(unpairedFields(was, is), unpairedFields(is, was)) // the secret may have moved
 }
 
-// decodeEmbedded returns the JSON value in a string, or nil if the string has other text.
+// unpairedFields returns a line of JSON for each field, in a map or those below it, that has no counterpart in another map.
+func unpairedFields(n, other *document.Node) string {
+	var lines strings.Builder
+	for _, f := range n.Fields() {
+		counterpart := other.Get(f.Key)
+		if f.Value.Kind == document.Map {
+			lines.WriteString(unpairedFields(f.Value, counterpart))
+		} else if counterpart == nil || counterpart.Kind != f.Value.Kind {
+			fmt.Fprintf(&lines, "%q:%s\n", f.Key, document.CanonicalJSON(f.Value))
+		}
+	}
+	return lines.String()
+}
+
+// scalarText returns the text of a string or an integer, such as a PIN, and otherwise "".
+func scalarText(n *document.Node) string {
+	if n != nil && n.Kind == document.Int {
+		return n.Text
+	}
+	return n.Str()
+}
+
+// decodeEmbedded returns the JSON map or list in a string, or nil if the string has other text.
 func decodeEmbedded(text string) *document.Node {
 	n, err := document.DecodeLenient("value.json", []byte(`{"value": `+text+`}`))
 	if err != nil {
 		return nil
 	}
-	return n.Get("value")
+	if value := n.Get("value"); value.Kind == document.Map || value.Kind == document.List {
+		return value
+	}
+	return nil
 }
 
 // maskRotatedKey is maskRotated for an added entry of a map whose key has a secret. It replaces a removed entry with the same value, or
