@@ -21,10 +21,19 @@ func (s sops) RedactDecryptedFiles(ctx context.Context, files map[string][]byte,
 			names = append(names, name)
 		}
 	}
+	if len(names) == 0 {
+		return nil
+	}
+	failures := map[string]error{}
+	if _, err := s.program(ctx); err != nil { // each file would wait for a download of its own to fail
+		for _, name := range names {
+			failures[name] = missingSops(name, err)
+		}
+		return failures
+	}
 	slices.Sort(names)
 	errs := make([]error, len(names))
 	parallel.Each(len(names), func(i int) { errs[i] = s.redact(ctx, names[i], files[names[i]], redaction) })
-	failures := map[string]error{}
 	for i, err := range errs {
 		if err != nil {
 			failures[names[i]] = err

@@ -2,8 +2,10 @@ package secrets
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
@@ -89,5 +91,24 @@ func TestNestedPlanDecryptsAsTheOuterOneDoes(t *testing.T) {
 	}
 	if got, _ := driver.Lookup(u.Env, "TOKEN"); got != "/job/key.txt" {
 		t.Errorf("want the key file /job/key.txt, got %q", got)
+	}
+}
+
+// A script may search hundreds of encrypted files on a runner that cannot download sops.
+func TestSopsIsInstalledOnceForAllFiles(t *testing.T) {
+	t.Parallel()
+	var attempts atomic.Int32
+	g := NewGuard(Config{Mask: driver.NewMasker(), InstallSops: func(context.Context) (string, error) {
+		attempts.Add(1)
+		return "", errors.New("no network")
+	}})
+	u := driver.Unit{Kind: "Command", TempDir: t.TempDir(), Spec: decode(t, "{}")}
+	if _, err := g.Resolve(t.Context(), &u, nil, required); err != nil {
+		t.Fatal(err)
+	}
+	file := []byte(`{"data": "ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]", "sops": {}}`)
+	failures := u.Sops.RedactDecryptedFiles(t.Context(), map[string][]byte{"a": file, "b": file, "c": file}, driver.RedactSecrets)
+	if len(failures) != 3 || attempts.Load() != 1 {
+		t.Errorf("want 3 failures after 1 attempt, got %v after %d", failures, attempts.Load())
 	}
 }
