@@ -139,7 +139,7 @@ func TestInheritedVariableEndsSharing(t *testing.T) {
 		for _, environment := range []string{"dev", "prod"} {
 			u := f.overlay(f.variant(variant{environment: environment}), "env: {REACT_APP_FIXED: y}")
 			u.SecretsOfOthers = func() []string { return []string{"REACT_APP_KEY"} }
-			u.Checkout.Mentions = naming("API", "PUBLIC_API", "GATSBY_API", "VUE_APP_API", "NUXT_PUBLIC_API")
+			u.Checkout.Mentions = naming("API", "PUBLIC_API", "GATSBY_API", "VUE_APP_API")
 			if _, built := f.builds(u); built != (environment == "dev" || !share) {
 				t.Errorf("%s: want the environments to share a bundle %t, but %s built: %t", variable, share, environment, built)
 			}
