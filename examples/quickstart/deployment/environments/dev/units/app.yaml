@@ -5,7 +5,6 @@ metadata:
 spec:
   source:
     path: app
-    inputs: ["**/*"]
   terraform:
     backend:
       path: /STATE/app.tfstate

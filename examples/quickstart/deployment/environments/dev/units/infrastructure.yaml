@@ -4,9 +4,8 @@ metadata:
   name: infrastructure
 spec:
   source:
+    # The Unit runs when a commit changes a file in this directory.
     path: infrastructure
-    # All that a run reads: code, values, lock file, version file, templates. A commit that changes other files does not run the Unit.
-    inputs: ["**/*"]
   terraform:
     backend:
       path: /STATE/infrastructure.tfstate
