@@ -2,7 +2,6 @@ package source
 
 import (
 	"hash/crc32"
-	"maps"
 	"os"
 	"path/filepath"
 	"time"
@@ -48,21 +47,6 @@ func (c *workDir) setTimes(dir *os.File, name string, f File) error {
 func (c *Checkout) Unchanged(name string) bool {
 	_, unchanged := c.status(name)
 	return unchanged
-}
-
-// Replaced returns the files of the tree that have been rewritten or removed since Acquire.
-func (c *Checkout) Replaced() (files []string) {
-	c.files.collect()
-	candidates := maps.Keys(c.files.touched)
-	if c.files.current == nil {
-		candidates = maps.Keys(c.files.written)
-	}
-	for name := range candidates {
-		if _, isFile := c.files.written[name]; isFile && !c.Unchanged(name) {
-			files = append(files, name)
-		}
-	}
-	return files
 }
 
 func (c *Checkout) status(name string) (_ os.FileInfo, unchanged bool) {

@@ -1,54 +1,37 @@
 package checkout
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// encryptedReads finds the SOPS files among the files that a call has used. It is asked after each script, and examines each file once.
-type encryptedReads struct {
-	checkout *Checkout
-	examined map[string]bool
-	found    map[string][]byte
-}
-
-// list implements driver.Checkout.EncryptedReads.
-func (e *encryptedReads) list() (files map[string][]byte, observed bool) {
-	used, observed := e.checkout.usedSoFar()
-	for _, name := range used {
-		if e.examined[name] {
+// encryptedReads implements driver.Checkout.EncryptedReads.
+func (c *Checkout) encryptedReads() (files map[string][]byte, observed bool) {
+	files, observed = map[string][]byte{}, c.files.RecordsReads()
+	mayMissReads := !observed || c.files.MayMissCopies()
+	for _, name := range c.files.EncryptedFiles() {
+		mayBeUsed := (mayMissReads && c.inputs.Covers(name)) || (observed && c.wasUsed(name))
+		if !mayBeUsed {
 			continue
 		}
-		e.examined[name] = true
-		data, _ := e.checkout.index.FileSystem().ReadFile(name) // it is empty for a submodule
+		data, _ := c.index.FileSystem().ReadFile(name) // the checkout was written from it
 		if driver.SopsFormatOf(name, data) != "" {
-			e.found[name] = data
+			files[name] = data
 		}
 	}
-	return maps.Clone(e.found), observed
+	return files, observed
 }
 
-// usedSoFar returns the committed files that were read in place or in a copy, in any period. It adds those that were replaced, as by
-// "sops --in-place", whose access times are lost. Without access times, it returns the inputs.
-func (c *Checkout) usedSoFar() (files []string, observed bool) {
-	files, observed = c.files.Reads()
-	if !observed {
-		for file := range c.index.Below(".") {
-			if c.inputs.Covers(file.Path) {
-				files = append(files, file.Path)
-			}
-		}
-		return files, false
-	}
-	for _, p := range c.periods {
-		files = slices.AppendSeq(files, maps.Keys(p.read))
+// wasUsed reports whether a committed file was read in place or in a copy, in any period, or was replaced, as by "sops --in-place".
+func (c *Checkout) wasUsed(file string) bool {
+	if c.files.WasUsed(file) || slices.ContainsFunc(c.periods, func(p period) bool { return p.read[file] }) {
+		return true
 	}
 	for name, duplicate := range c.copies {
-		if duplicate.wasRead(name) {
-			files = append(files, duplicate.original)
+		if duplicate.original == file && duplicate.wasRead(name) {
+			return true
 		}
 	}
-	return append(files, c.files.Replaced()...), true
+	return false
 }
