@@ -49,6 +49,8 @@ func TestResourcesThatHoldData(t *testing.T) {
 		{"cloudflare_d1_database.a", "cloudflare_d1_database", true},
 		{"snowflake_table.a", "snowflake_table", true},
 		{"oci_objectstorage_bucket.a", "oci_objectstorage_bucket", true},
+		{"oci_database_db_system.a", "oci_database_db_system", true},
+		{"oci_mysql_mysql_db_system.a", "oci_mysql_mysql_db_system", true},
 		{"openstack_blockstorage_volume_v3.a", "openstack_blockstorage_volume_v3", true},
 		{"vsphere_virtual_machine.a", "vsphere_virtual_machine", true},
 		{"github_repository.a", "github_repository", true},
