@@ -175,7 +175,8 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 	defer files.Close()
 	u := driver.Unit{Environment: r.environment, QualifiedName: name, Kind: producer.Unit.Kind,
 		UID: producer.Unit.Metadata.UID, Spec: producer.Unit.Spec, DesiredRevision: producer.Receipt.DesiredRevision,
-		Previous: driver.Previous{Result: producer.Receipt.Result}, Checkout: driver.Checkout{Dir: files.Dir()}, TempDir: temp, Log: io.Discard}
+		Previous: driver.Previous{Result: producer.Receipt.Result, Tool: resolvedIn(producer.Receipt).Tool},
+		Checkout: driver.Checkout{Dir: files.Dir()}, TempDir: temp, Log: io.Discard}
 	r.consumers = append(slices.Clip(r.consumers), id)
 	// Resolve may read the outputs of further producers, so it runs before load locks the cache entry. Reading outputs may not need
 	// all secrets, so its errors are reported only if the reading fails.

@@ -109,6 +109,19 @@ func TestProducerThatCannotRehearse(t *testing.T) {
 	}.Run(t)
 }
 
+func TestOutputsAreReadWithTheToolOfTheirDeployment(t *testing.T) {
+	enginetest.Table{
+		Given: "with-owner; unit dev/db; deploy dev",
+		Steps: callSteps(),
+		Rows: []enginetest.Row{{
+			Name:     "a new consumer",
+			Given:    "unit dev/app; set dev/app spec.secretEnv.TOKEN {fromOutput: {unit: db, name: password}}; push",
+			Succeeds: "converge -e dev --yes",
+			Then:     "live dev/app v1",
+		}},
+	}.Run(t)
+}
+
 // callSteps returns steps, and further ones that change the Terraform driver until reset-engine.
 func callSteps() map[string]enginetest.Step {
 	all := map[string]enginetest.Step{
@@ -117,6 +130,9 @@ func callSteps() map[string]enginetest.Step {
 		},
 		"with-password": func(w *enginetest.World, _ string) {
 			w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = passwordOutput{c.Drivers["Terraform"]} }
+		},
+		"with-owner": func(w *enginetest.World, _ string) {
+			w.Configure = func(c *engine.Config) { c.Drivers["Terraform"] = ownedState{passwordOutput{c.Drivers["Terraform"]}} }
 		},
 		// read-peers makes the driver read the other Units, after a step of another user.
 		"read-peers": func(w *enginetest.World, step string) {
@@ -165,4 +181,21 @@ func (passwordOutput) ReadOutputs(_ context.Context, u driver.Unit) (*document.N
 		return nil, errors.New("no credentials")
 	}
 	return document.NewMap().With("password", document.NewString("correct-horse")), nil
+}
+
+// An ownedState is a passwordOutput that only the tool of its deployment can read.
+type ownedState struct{ passwordOutput }
+
+const stateOwner = "tofu 1.13.0"
+
+func (d ownedState) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
+	u.Tool(stateOwner)
+	return d.Driver.Reconcile(ctx, u)
+}
+
+func (d ownedState) ReadOutputs(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	if u.Previous.Tool != stateOwner {
+		return nil, errors.New("another tool wrote the state")
+	}
+	return d.passwordOutput.ReadOutputs(ctx, u)
 }
