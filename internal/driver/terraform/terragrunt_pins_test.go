@@ -2,6 +2,7 @@ package terraform_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -57,10 +58,14 @@ func unitFrom(settings string) func(t *testing.T, source string) driver.Unit {
 }
 
 // stackFrom returns the unit that a stack generates from a source.
-func stackFrom(t *testing.T, source string) driver.Unit {
+func stackFrom(t *testing.T, source string) driver.Unit { return stackWith(t, source) }
+
+// stackWith is stackFrom for a stack with further blocks.
+func stackWith(t *testing.T, source string, others ...string) driver.Unit {
 	needProgram(t, "terragrunt")
 	f := newFixture(t, nil)
-	f.write(map[string]string{"terragrunt.stack.hcl": fmt.Sprintf("unit \"app\" {\nsource = %q\npath = \"app\"\nvalues = { state = %q }\n}", source, f.StateFile)})
+	own := fmt.Sprintf("unit \"app\" {\nsource = %q\npath = \"app\"\nvalues = { state = %q }\n}\n", source, f.StateFile)
+	f.write(map[string]string{"terragrunt.stack.hcl": own + strings.Join(others, "")})
 	return f.with("{backend: {}, observeOutputs: [release], terragrunt: {unit: .terragrunt-stack/app}}")
 }
 
@@ -181,4 +186,22 @@ func TestOtherBlocksThatNeedTheContentStore(t *testing.T) {
 			t.Errorf("%s: want a plan, got %v", name, err)
 		}
 	}
+}
+
+// Terragrunt generates all units of a stack, so the pinned catalog must have those that were added since.
+func TestStackWithAUnitThatThePinnedCatalogLacks(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	dir, d := t.TempDir(), driverWithStore(t)
+	publishCatalog(t, dir, "one")
+	source := "git::file://" + dir + "//unit?ref=main"
+	tested := planWithPins(t, d, stackFrom(t, source), records.Versions{})
+	gittest.Run(t, dir, "mv", "unit", "added")
+	publishCatalog(t, dir, "two")
+	publishCatalog(t, dir, "three")
+	var others []string
+	for _, ref := range []string{"main", "stable"} {
+		others = append(others, fmt.Sprintf("unit %q {\nsource = \"git::file://%s//added?ref=%[1]s\"\npath = %[1]q\n}\n", ref, dir))
+	}
+	planWithPins(t, d, stackWith(t, source, others...), tested.Versions).expect(t, "one", slices.Collect(maps.Keys(tested.Modules))[0], "")
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -80,6 +81,11 @@ func (p *Installer) exchangeClone(ctx context.Context, w Workdir, r repository, 
 		e.failure = "its commit cannot be checked out"
 		return e
 	}
+	if m.path != driver.RootModule {
+		if err := r.addNewUnits(ctx, state.newest); err != nil {
+			w.Note("The new units of a catalog are missing: " + err.Error())
+		}
+	}
 	dir := cmp.Or(config.ParseSourceAddress(m.source).Subdirectory, ".")
 	if _, err := r.git(ctx, "diff", "--quiet", e.pinned.Commit, m.Commit, "--", dir); err == nil {
 		e.newest.Version = e.pinned.Version // only other modules of the repository have changed
@@ -124,6 +130,29 @@ func (r repository) checkOut(ctx context.Context, commit string, state checkoutS
 	if err == nil && state.willPull {
 		_, err = r.git(ctx, "reset", "--quiet", "--soft", state.newest)
 	}
+	return err
+}
+
+// addNewUnits gives a pinned catalog the units and stacks that only its newest commit has. Terragrunt generates all units of a stack, and
+// would fail for every Unit if one of them were missing.
+func (r repository) addNewUnits(ctx context.Context, newest string) error {
+	added, err := r.git(ctx, "diff", "--cached", "-R", "--name-only", "-z", "--no-renames", "--diff-filter=A", newest, "--",
+		"*/terragrunt.hcl", "*/terragrunt.stack.hcl")
+	var dirs []string
+	for file := range strings.SplitSeq(added, "\x00") {
+		if _, err := os.Stat(filepath.Join(r.dir, path.Dir(file))); err != nil {
+			dirs = append(dirs, ":(literal)"+path.Dir(file))
+		}
+	}
+	if len(dirs) == 0 {
+		return err
+	}
+	if _, err := r.git(ctx, append([]string{"checkout", "--quiet", newest, "--"}, dirs...)...); err != nil {
+		return err
+	}
+	// Terragrunt may check out another ref next, which Git refuses over uncommitted files.
+	r.env = append(slices.Clip(r.env), "GIT_AUTHOR_NAME=gitopsctr", "GIT_AUTHOR_EMAIL=", "GIT_COMMITTER_NAME=gitopsctr", "GIT_COMMITTER_EMAIL=")
+	_, err = r.git(ctx, "commit", "--quiet", "--no-gpg-sign", "--message=Add new units")
 	return err
 }
 
