@@ -205,3 +205,18 @@ func TestStackWithAUnitThatThePinnedCatalogLacks(t *testing.T) {
 	}
 	planWithPins(t, d, stackWith(t, source, others...), tested.Versions).expect(t, "one", slices.Collect(maps.Keys(tested.Modules))[0], "")
 }
+
+// A hook may keep a clone in a cache, for later runs and for other programs.
+func TestCloneOfAHookKeepsNoSettings(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	dir, clone := t.TempDir(), t.TempDir()
+	publishCatalog(t, dir, "one")
+	hook := fmt.Sprintf("terraform {\nbefore_hook \"clone\" {\ncommands = [\"plan\"]\nexecute = [\"git\", \"clone\", %q, %q]\n}\n}", dir, clone)
+	if _, err := driverWithStore(t).Plan(t.Context(), newTerragruntFixture(t, hook).with(terragruntSpec)); err != nil {
+		t.Fatal(err)
+	}
+	if settings := gittest.Run(t, clone, "config", "--list"); strings.Contains(settings, "core.hookspath") || strings.Contains(settings, "pull.rebase") {
+		t.Errorf("want only the user's settings, got\n%s", settings)
+	}
+}

@@ -28,6 +28,10 @@ import (
 // variable holds the server's address, its token and the path of the link, separated by spaces.
 const variable = "GITOPSCTR_RELAY"
 
+// hookName is the name of the Git hook that calls the relay. It is a link too, and so needs neither a shell nor a directory that
+// allows programs.
+const hookName = "post-checkout"
+
 // tokenTimeout is how long a connection may take to authenticate.
 const tokenTimeout = time.Minute
 
@@ -35,6 +39,8 @@ const tokenTimeout = time.Minute
 type Call struct {
 	Dir       string
 	Args, Env []string
+	// IsCheckout is set if Git has started the relay as its post-checkout hook, and not as the tool.
+	IsCheckout bool
 }
 
 // A Reply is the output and exit code of a Call.
@@ -47,6 +53,8 @@ type Reply struct {
 type Relay struct {
 	// Program is the path to start in place of the tool.
 	Program string
+	// Hooks is the value of core.hooksPath with which Git calls the relay after each checkout.
+	Hooks string
 }
 
 // New creates the stand-in in dir. The executable must call Forward when it starts.
@@ -55,9 +63,11 @@ func New(dir string) (Relay, error) {
 	if err != nil {
 		return Relay{}, err
 	}
-	r := Relay{Program: filepath.Join(dir, "gitopsctr"+platform.ProgramSuffix)}
-	if err := os.Symlink(self, r.Program); err != nil && os.Link(self, r.Program) != nil { // Windows may forbid symbolic links
-		return Relay{}, err
+	r := Relay{Program: filepath.Join(dir, "gitopsctr"+platform.ProgramSuffix), Hooks: dir}
+	for _, link := range []string{r.Program, filepath.Join(r.Hooks, hookName+platform.ProgramSuffix)} {
+		if err := os.Symlink(self, link); err != nil && os.Link(self, link) != nil { // Windows may forbid symbolic links
+			return Relay{}, err
+		}
 	}
 	return r, nil
 }
@@ -107,14 +117,18 @@ func handle(conn net.Conn, token string, answer func(Call) Reply) {
 	_ = gob.NewEncoder(conn).Encode(answer(call))
 }
 
-// Forward acts as the tool if the process was started as a Relay's Program, and then returns its exit code.
+// Forward passes the call on if the process was started as a Relay's Program or hook, and then returns its exit code.
 func Forward(args, env []string, stdout, stderr io.Writer) (code int, forwarded bool) {
 	setting, _ := driver.Lookup(env, variable)
 	words := strings.SplitN(setting, " ", 3)
-	if len(words) != 3 || len(args) == 0 || args[0] != words[2] {
+	isCheckout := len(args) > 0 && strings.TrimSuffix(filepath.Base(args[0]), platform.ProgramSuffix) == hookName
+	if len(words) != 3 || len(args) == 0 {
+		return 0, isCheckout // a checkout by any other program needs no answer
+	}
+	if !isCheckout && args[0] != words[2] {
 		return 0, false
 	}
-	reply, err := send(words[0], words[1], Call{Args: args[1:], Env: env})
+	reply, err := send(words[0], words[1], Call{Args: args[1:], Env: env, IsCheckout: isCheckout})
 	if err != nil {
 		_, _ = fmt.Fprintln(stderr, "gitopsctr: the run that started this command did not answer:", err)
 		return 1, true
