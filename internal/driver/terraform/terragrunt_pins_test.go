@@ -2,6 +2,7 @@ package terraform_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -57,10 +58,14 @@ func unitFrom(settings string) func(t *testing.T, source string) driver.Unit {
 }
 
 // stackFrom returns the unit that a stack generates from a source.
-func stackFrom(t *testing.T, source string) driver.Unit {
+func stackFrom(t *testing.T, source string) driver.Unit { return stackWith(t, source) }
+
+// stackWith is stackFrom for a stack with further blocks.
+func stackWith(t *testing.T, source string, others ...string) driver.Unit {
 	needProgram(t, "terragrunt")
 	f := newFixture(t, nil)
-	f.write(map[string]string{"terragrunt.stack.hcl": fmt.Sprintf("unit \"app\" {\nsource = %q\npath = \"app\"\nvalues = { state = %q }\n}", source, f.StateFile)})
+	own := fmt.Sprintf("unit \"app\" {\nsource = %q\npath = \"app\"\nvalues = { state = %q }\n}\n", source, f.StateFile)
+	f.write(map[string]string{"terragrunt.stack.hcl": own + strings.Join(others, "")})
 	return f.with("{backend: {}, observeOutputs: [release], terragrunt: {unit: .terragrunt-stack/app}}")
 }
 
@@ -180,5 +185,38 @@ func TestOtherBlocksThatNeedTheContentStore(t *testing.T) {
 		if _, err := driverWithStore(t).Plan(t.Context(), u); err != nil {
 			t.Errorf("%s: want a plan, got %v", name, err)
 		}
+	}
+}
+
+// Terragrunt generates all units of a stack, so the pinned catalog must have those that were added since.
+func TestStackWithAUnitThatThePinnedCatalogLacks(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	dir, d := t.TempDir(), driverWithStore(t)
+	publishCatalog(t, dir, "one")
+	source := "git::file://" + dir + "//unit?ref=main"
+	tested := planWithPins(t, d, stackFrom(t, source), records.Versions{})
+	gittest.Run(t, dir, "mv", "unit", "added")
+	publishCatalog(t, dir, "two")
+	publishCatalog(t, dir, "three")
+	var others []string
+	for _, ref := range []string{"main", "stable"} {
+		others = append(others, fmt.Sprintf("unit %q {\nsource = \"git::file://%s//added?ref=%[1]s\"\npath = %[1]q\n}\n", ref, dir))
+	}
+	planWithPins(t, d, stackWith(t, source, others...), tested.Versions).expect(t, "one", slices.Collect(maps.Keys(tested.Modules))[0], "")
+}
+
+// A hook may keep a clone in a cache, for later runs and for other programs.
+func TestCloneOfAHookKeepsNoSettings(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	dir, clone := t.TempDir(), t.TempDir()
+	publishCatalog(t, dir, "one")
+	hook := fmt.Sprintf("terraform {\nbefore_hook \"clone\" {\ncommands = [\"plan\"]\nexecute = [\"git\", \"clone\", %q, %q]\n}\n}", dir, clone)
+	if _, err := driverWithStore(t).Plan(t.Context(), newTerragruntFixture(t, hook).with(terragruntSpec)); err != nil {
+		t.Fatal(err)
+	}
+	if settings := gittest.Run(t, clone, "config", "--list"); strings.Contains(settings, "core.hookspath") || strings.Contains(settings, "pull.rebase") {
+		t.Errorf("want only the user's settings, got\n%s", settings)
 	}
 }
