@@ -11,16 +11,20 @@ import (
 )
 
 // CleanReaders returns the clean Units that new values of some producers can reach, directly or through each other, sorted. They have no
-// release to deploy, so a run that selects them gives them only those values. Units whose documents were removed get none.
+// release to deploy, so a run that selects them gives them only those values. Units whose documents were removed get none, and neither
+// do those that would get a producer's new release before their migration.
 func CleanReaders(ctx context.Context, environments *environment.Repository, view *environment.View, producers []string) []string {
 	removals := undeclared.Find(ctx, environments, view, nil)
 	reached, seen := slices.Clone(producers), map[string]bool{}
 	for _, name := range producers {
 		seen[name] = true
 	}
+	isPremature := func(name string) bool {
+		return readsRelease(view.State, name, producers) && len(awaitedProducers(view, name, producers)) > 0
+	}
 	for i := 0; i < len(reached); i++ {
 		for _, name := range view.State.Consumers(reached[i]) {
-			if !seen[name] && IsClean(view.State, name) && !removals.Has(ctx, name) {
+			if !seen[name] && IsClean(view.State, name) && !removals.Has(ctx, name) && !isPremature(name) {
 				reached = append(reached, name)
 			}
 			seen[name] = true

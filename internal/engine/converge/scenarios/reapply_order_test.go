@@ -14,6 +14,11 @@ func TestReapplyShipsNoReleaseBeforeItsProducer(t *testing.T) {
 		cancelled = "release migrate v2; release worker v2; push; apply -e dev --authored"
 		reconcile = "reconcile -e dev --unit worker --yes "
 		refusal   = "worker…has a release that waits for…migrate"
+		newImage  = "image dev/img worker; deploy dev; release img v2; release migrate v2; push; break dev/migrate; "
+		built     = newImage + "! converge -e dev --yes --unit img,migrate"
+		notBuilt  = newImage + "break dev/img; ! converge -e dev --yes --unit img,migrate; mend dev/img"
+		update    = "converge --environment dev --unit worker"
+		updates   = "mend dev/migrate; " + update + " --yes; ran dev/migrate dev/worker; live dev/worker v1 image=v2"
 		finishes  = "mend dev/migrate; run-printed converge --yes; ran dev/migrate dev/worker; live dev/worker v2"
 	)
 	enginetest.Table{
@@ -43,6 +48,22 @@ func TestReapplyShipsNoReleaseBeforeItsProducer(t *testing.T) {
 				release migrate v2; release worker v2; deploy dev; break prod/migrate; ! promote -e prod --converge --yes`,
 			Refuses: "reconcile -e prod --unit worker --yes --reapply", Says: refusal,
 			Allows: "mend prod/migrate; run-printed converge --yes; ran prod/migrate prod/worker",
+		}, {
+			Name: "a new image that the form would pass on", Given: built,
+			Skips: "deliver unit=worker,cache", Prints: refusal + "…`gitopsctr " + update + "`…exit 1",
+			Allows: "deliver unit=worker; live dev/worker v1 image=v1; " + updates,
+		}, {
+			Name: "a new image that the form would build first", Given: notBuilt,
+			Skips: "deliver unit=img,worker", Prints: refusal + "…exit 1",
+			Allows: "mend dev/migrate; deliver unit=img,migrate,worker; live dev/worker v1 image=v2",
+		}, {
+			Name: "the reader of a new image", Given: notBuilt + "; route unit=img; omits `worker`",
+			LeavesOut: "deliver unit=img", Prints: "leaves the work of `worker` undeployed…" + update, Then: "live dev/worker v1 image=v1",
+			Allows: updates,
+		}, {
+			Name:    "a release that has failed itself",
+			Given:   "release worker v2; push; break dev/worker; ! converge -e dev --yes; mend dev/worker; release migrate v2; " + failing,
+			Refuses: reconcile + "--reapply", Says: refusal, Allows: finishes,
 		}, {
 			Name: "the deployed release is repaired", Given: "release migrate v2; " + failing + "drift dev/worker manual",
 			Succeeds: reconcile + "--reapply",
