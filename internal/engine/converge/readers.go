@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -46,6 +47,17 @@ func (op *Operation) DeployReaders(ctx context.Context, target environment.Targe
 		outcome.Run.Result = first.Result
 	}
 	return outcome, err
+}
+
+// warnOfUnreached logs and returns the warnings on the readers that the form's reapply has not deployed.
+func (op *Operation) warnOfUnreached(ctx context.Context, r Request, view *environment.View, run report.Run) (warnings []report.Problem) {
+	if !r.DeploysReaders {
+		return nil
+	}
+	for _, warning := range workset.ExplainUnreached(ctx, op.Environments, view, report.Named(run, report.Applied), report.UnitNames(run.Units)) {
+		warnings = append(warnings, op.Report.Problem(report.Warning, warning.Note("WARN")))
+	}
+	return warnings
 }
 
 // remaining returns the Units that a failed run has not finished, if a reader is among them. A repetition of the run would not select that

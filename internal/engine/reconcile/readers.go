@@ -8,15 +8,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // readers are the consumers of a reapplied Unit that lack its values.
 type readers struct {
-	// following are deployed next, if their values change. left need a converge. A hold or a failed deployment keeps the values
-	// from the stopped ones.
-	following, left, stopped []string
+	// following are deployed next, if their values change. left need a converge.
+	following, left []string
+	// unreached are the warnings on the others.
+	unreached []*report.Explanation
 }
 
 // mayFollow returns the Units that are deployed after a request if it changes their values. view is the one before the request.
@@ -34,21 +34,12 @@ func (op *Operation) findReaders(ctx context.Context, before, after *environment
 	if clean := op.mayFollow(ctx, before, r); slices.ContainsFunc(clean, hasWork) {
 		found.following = clean
 	}
-	outdated := workset.OutdatedReaders(ctx, op.Environments, after, []string{r.Unit})
-	isOfUnit := func(in observed.OutdatedInput) bool { return in.Producer == r.Unit }
-	for _, name := range state.Consumers(r.Unit) {
+	found.left = slices.DeleteFunc(workset.OutdatedReaders(ctx, op.Environments, after, []string{r.Unit}), func(name string) bool {
 		status, _ := state.Status(name) // the Unit's own runs report an unreadable record
-		isFrozen := after.Origins().Hold(name).Frozen()
-		hasHeldRelease := isFrozen && !status.Outdated
-		hasOldValues := slices.ContainsFunc(state.OutdatedInputs(name, observed.ApplyDocuments, observed.Rerun, observed.LiftHold), isOfUnit)
-		switch {
-		case slices.Contains(found.following, name): // their converge reports them
-		case slices.Contains(outdated, name) && !hasHeldRelease:
-			found.left = append(found.left, name)
-		case hasOldValues && (status.Condition == observed.Ready || isFrozen):
-			found.stopped = append(found.stopped, name)
-		}
-	}
+		hasHeldRelease := after.Origins().Hold(name).Frozen() && !status.Outdated
+		return hasHeldRelease || slices.Contains(found.following, name) // their converge reports those that follow
+	})
+	found.unreached = workset.ExplainUnreached(ctx, op.Environments, after, []string{r.Unit}, slices.Concat(found.following, found.left))
 	return found
 }
 
@@ -58,9 +49,5 @@ func (r readers) warnings(view *environment.View) (warnings []*report.Explanatio
 		update := selection.NamedServices(view.State).Selecting(remedy.Converging(view.Environment).To(remedy.Update), r.left)
 		warnings = append(warnings, report.Explain("this run leaves the work of %s undeployed", report.Names(r.left)).Offering(update))
 	}
-	if len(r.stopped) > 0 {
-		warnings = append(warnings, report.Explain("a hold or a failed deployment keeps the present values from %s", report.Names(r.stopped)).
-			Offering(remedy.ShowingStatus(view.Environment)))
-	}
-	return warnings
+	return append(warnings, r.unreached...)
 }

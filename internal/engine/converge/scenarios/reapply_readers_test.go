@@ -30,6 +30,8 @@ func TestFormDeploysTheReadersOfNewValues(t *testing.T) {
 		replace = "operation=replace-resource unit=db id=release"
 		all     = "ran dev/db dev/app dev/web; live dev/app v1 input=rotated; live dev/web v1 input=rotated"
 		rest    = "follow; prints exit 0; ran dev/app dev/web; live dev/app v1 input=rotated; live dev/web v1 input=rotated"
+		foreign = "unit prod/site; var prod/site input {fromReceipt: {environment: dev, unit: db, pointer: /outputs/release}}; set prod spec {}; deploy prod; "
+		update  = "converge --environment prod --unit site"
 		stack   = "set template spec.unitTemplates.api.spec.terraform.variables.input {fromReceipt: {unit: db, pointer: /outputs/release}}; "
 	)
 	previewed := func(name, fields string) enginetest.Row {
@@ -57,6 +59,20 @@ func TestFormDeploysTheReadersOfNewValues(t *testing.T) {
 				Given:    "release app v2; push; break dev/app; ! converge -e dev --yes; mend dev/app; rotate; route " + replace + "; omits `app`",
 				Succeeds: "deliver " + replace, Prints: "keeps the present values from `app`…exit 0", Then: "ran dev/db",
 			}, {
+				Name:     "it is also named after several Units",
+				Given:    "release app v2; push; break dev/app; ! converge -e dev --yes; mend dev/app; rotate",
+				Succeeds: "deliver unit=db,cache", Prints: "keeps the present values from `app`…exit 0", Then: "live dev/app v1 input=v1",
+			}, {
+				Name:     "a reader in another environment is named",
+				Given:    foreign + "deliver " + replace + "; omits prod; rotate",
+				Succeeds: "deliver " + replace, Prints: "`site` in `prod` still has the old values…" + update + "…exit 0",
+				Then: update + " --yes; live prod/site v1 input=rotated",
+			}, {
+				Name:     "also a promoted one, after several Units",
+				Given:    foreign + "set prod spec {promotion: {allowedSources: [dev]}, policy: {promote: proven}}; ship; rotate",
+				Succeeds: "deliver unit=db,cache", Prints: "`site` in `prod` still has the old values…" + update + "…exit 0",
+				Then: update + " --yes; live prod/site v1 input=rotated",
+			}, {
 				Name: "a cancelled release is only named", Given: "release app v2; push; apply -e dev --authored; rotate",
 				Succeeds: "deliver " + replace, Prints: "::warning…`app`…exit 0", Then: "ran dev/db",
 			}, {
@@ -81,6 +97,12 @@ func TestFormDeploysTheReadersOfNewValues(t *testing.T) {
 			}, {
 				Name: "a failed reader", Given: "rotate; break dev/app",
 				Succeeds: "deliver " + replace, Prints: "failed: `app`…exit 1", Then: "mend dev/app; " + rest,
+			}, {
+				Name: "a failed reader whose next migration has failed too",
+				Given: `unit dev/migrate; set dev/app spec.dependsOn [migrate]; deploy dev
+					release migrate v2; push; break dev/migrate; ! converge -e dev --yes; rotate; break dev/app`,
+				Succeeds: "deliver " + replace, Prints: "failed: `app`…exit 1",
+				Then: "mend dev/app; follow; prints leaves the work of `web`…exit 0; live dev/app v1 input=rotated",
 			}, {
 				Name: "a failed reader of several Units", Given: "rotate; break dev/app",
 				Succeeds: "deliver unit=db,cache", Prints: "failed: `app`…exit 1", Then: "mend dev/app; " + rest,
