@@ -111,8 +111,8 @@ func (b *Builder) readsJobVariables(ctx context.Context, u inputs.Unit) bool {
 //
 // An image has no date of its own, because builds are reproducible. It was built when any environment first published it, so the
 // search follows the promotions upstream. Times have whole seconds, and the offer wins a tie.
-func (b *Builder) isBuiltLater(ctx context.Context, offer *imageOffer, state *observed.State, unit string) (bool, error) {
-	own := lastImages(state, unit)
+func (b *Builder) isBuiltLater(ctx context.Context, offer *imageOffer, state *observed.State, u *observed.Unit) (bool, error) {
+	own := lastImages(state, u.Name)
 	if len(own) == 0 {
 		return true, nil
 	}
@@ -120,7 +120,7 @@ func (b *Builder) isBuiltLater(ctx context.Context, offer *imageOffer, state *ob
 		return false, nil
 	}
 	built := buildTimes{}
-	if err := b.addPublications(ctx, built, state, unit); err != nil {
+	if err := b.addPublications(ctx, built, state, u.Name); err != nil {
 		return false, err
 	}
 	var searched []string

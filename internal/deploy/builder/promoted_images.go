@@ -1,6 +1,7 @@
 package builder
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -65,7 +66,8 @@ func (f imageFinder) find(ctx context.Context, name string) (PromotedImage, erro
 	if err != nil {
 		return PromotedImage{}, err
 	}
-	f.found[name], err = f.judge(ctx, desired.ImageUnit{Name: name, Kind: d.Declaration.Kind(), Spec: spec})
+	current := f.view.State.Unit(cmp.Or(d.MovedFrom, name))
+	f.found[name], err = f.judge(ctx, current, desired.ImageUnit{Name: name, Kind: d.Declaration.Kind(), Spec: spec})
 	return f.found[name], err
 }
 
@@ -90,22 +92,21 @@ func (f imageFinder) expectedSpec(ctx context.Context, d desired.Decision) (*doc
 	return spec, nil
 }
 
-// judge returns the PromotedImage for the next spec of a Unit, or the zero value.
-func (f imageFinder) judge(ctx context.Context, next desired.ImageUnit) (PromotedImage, error) {
+// judge returns the PromotedImage for the next spec of a Unit, or the zero value. current may be nil.
+func (f imageFinder) judge(ctx context.Context, current *observed.Unit, next desired.ImageUnit) (PromotedImage, error) {
 	u := inputs.OfSpec(f.Scope.Environment, next.Kind, next.Spec).Named(next.Name)
 	offer, err := f.offerFor(ctx, u, false)
 	if offer == nil {
 		return PromotedImage{}, err
 	}
 	image := PromotedImage{Unit: u.Name, Counterpart: offer.counterpart.Name, RegistryImage: offer.image}
-	current := f.view.State.Unit(u.Name)
 	if f.readsJobVariables(ctx, u) {
 		if !f.missesOffer(ctx, current, u, offer) {
 			return PromotedImage{}, nil
 		}
 		return image, nil
 	}
-	uri, err := f.TestedImage(ctx, f.view.State, next)
+	uri, err := f.choose(ctx, f.view.State, current, next)
 	if uri == "" || (current != nil && uri == resource.TestedImage(current.Spec)) {
 		return PromotedImage{}, err
 	}
@@ -120,6 +121,6 @@ func (f imageFinder) missesOffer(ctx context.Context, current *observed.Unit, ne
 	if current == nil || !f.keepsBuild(ctx, current, next) {
 		return !sharesTag
 	}
-	own := lastImages(f.view.State, next.Name)
+	own := lastImages(f.view.State, current.Name)
 	return sharesTag && len(own) > 0 && own[0].Digest() != offer.image.Digest()
 }
