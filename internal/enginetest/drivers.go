@@ -234,8 +234,11 @@ func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result
 		built[release], _, _ = strings.Cut(strings.TrimPrefix(tested, imagePrefix), "@")
 	}
 	b.cloud.set(key, built)
-	target := u.Spec.Path("publish", "targets").Fields()[0].Key
-	images, err := document.Decode("containers.yaml", fmt.Appendf(nil, "images: {%s: {uri: %q}}", target, uri))
+	target := u.Spec.Path("publish", "targets").Fields()[0]
+	if target.Value.Has("cluster") {
+		uri = "local:" + built[release]
+	}
+	images, err := document.Decode("containers.yaml", fmt.Appendf(nil, "images: {%s: {uri: %q}}", target.Key, uri))
 	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"containers": images}}, err
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -86,9 +85,8 @@ func (b *Builder) trace(ctx context.Context, environment string, state *observed
 	if err != nil {
 		return nil, nil, err
 	}
-	tracer := b.reader.promotions().NewTracer()
-	at, err := tracer.At(environment, commit)
-	return tracer, at, err
+	at, err := b.cache.tracer.At(environment, commit)
+	return b.cache.tracer, at, err
 }
 
 // isSameBuild reports whether two Units have the same build settings, and the inputs of both are equal at their commits.
@@ -105,82 +103,4 @@ func (b *Builder) readsJobVariables(ctx context.Context, u inputs.Unit) bool {
 	}
 	subject := driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec, Tree: tree.FileSystem()}
 	return b.reader.Drivers.Analyze(u.Kind, subject).ReadsJobVariables
-}
-
-// isBuiltLater reports whether an offered image was built after the one that a Unit has in a state, or whether the Unit has none.
-//
-// An image has no date of its own, because builds are reproducible. It was built when any environment first published it, so the
-// search follows the promotions upstream. Times have whole seconds, and the offer wins a tie.
-func (b *Builder) isBuiltLater(ctx context.Context, offer *imageOffer, state *observed.State, u *observed.Unit) (bool, error) {
-	own := lastImages(state, u.Name)
-	if len(own) == 0 {
-		return true, nil
-	}
-	if own[0].Digest() == offer.image.Digest() {
-		return false, nil
-	}
-	built := buildTimes{}
-	if err := b.addPublications(ctx, built, state, u.Name); err != nil {
-		return false, err
-	}
-	var searched []string
-	for environment, source, theirs := offer.environment, offer.source, offer.counterpart; !slices.Contains(searched, environment); {
-		searched = append(searched, environment)
-		if err := b.addPublications(ctx, built, source, theirs.Name); err != nil {
-			return false, err
-		}
-		upstream, err := b.upstreamOf(ctx, environment, source, theirs)
-		if err != nil {
-			return false, err
-		}
-		if upstream != nil {
-			environment, source, theirs = upstream.environment, upstream.source, upstream.counterpart
-		}
-	}
-	return !built[own[0].Digest()].After(built[offer.image.Digest()]), nil
-}
-
-// upstreamOf returns the counterpart that a Unit of another environment has in the source of its own promotion, without its image, or nil.
-func (b *Builder) upstreamOf(ctx context.Context, environment string, state *observed.State, u *observed.Unit) (*imageOffer, error) {
-	_, at, err := b.trace(ctx, environment, state)
-	if err != nil {
-		return nil, err
-	}
-	from, err := b.openValid(ctx, at.PromotionOf(u.Name))
-	if from == nil {
-		return nil, err
-	}
-	source, err := from.State()
-	if err != nil {
-		return nil, err
-	}
-	found := imageCounterparts(source, u.Name, u.Kind, u.Spec)
-	if len(found) == 0 {
-		return nil, nil
-	}
-	return &imageOffer{environment: from.Environment, source: source, counterpart: found[0]}, nil
-}
-
-// buildTimes has the earliest known publication of each image, by digest.
-type buildTimes map[string]resource.RunStamp
-
-// addPublications adds the images that a Unit has published up to a state, also under its former names.
-func (b *Builder) addPublications(ctx context.Context, built buildTimes, state *observed.State, unit string) error {
-	past := b.cache.histories[state.Observed.Revision]
-	if past == nil {
-		past = history.New(b.reader.Store, state, nil)
-		b.cache.histories[state.Observed.Revision] = past
-	}
-	for _, name := range append([]string{unit}, state.Predecessors(unit)...) {
-		runs, err := past.FirstPublications(ctx, name)
-		if err != nil {
-			return err
-		}
-		for digest, run := range runs {
-			if earliest, known := built[digest]; !known || earliest.After(run) {
-				built[digest] = run
-			}
-		}
-	}
-	return nil
 }

@@ -187,7 +187,8 @@ func (r *repository) choose(selection resource.PromotionSelection) (string, erro
 	ctx := r.t.Context()
 	e := r.open()
 	environments := e.Inspect.Environments
-	reader := &builder.Reader{Store: environments.Store, Environments: environments, Analyzer: ownership.NewAnalyzer(environments, e.Drivers),
+	reader := &builder.Reader{ImageAges: &builder.ImageAges{},
+		Store: environments.Store, Environments: environments, Analyzer: ownership.NewAnalyzer(environments, e.Drivers),
 		Drivers: e.Drivers, Root: r.clone, Directory: r.clone, Work: environments.Work, Inspecting: true}
 	dev, err := environments.Open(ctx, environment.Target{Environment: "dev"})
 	r.check(err)

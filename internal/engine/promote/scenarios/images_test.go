@@ -83,3 +83,23 @@ func TestReleaseTakesARebuiltImage(t *testing.T) {
 		},
 	}.Run(t)
 }
+
+// prod has built its image after dev, as it did before promotions copied images.
+func TestUnitKeepsItsLaterBuild(t *testing.T) {
+	const (
+		inCluster  = "set prod/api spec.publish.targets.main {type: kind, cluster: prod}; deploy prod --authored"
+		inRegistry = "push; apply -e prod --authored; reconcile -e prod --unit api --rebuild --yes; "
+	)
+	enginetest.Table{
+		Steps: adviceSteps(),
+		Given: "both image api; replace prod/api registry.invalid prod.invalid; deploy dev",
+		Rows: []enginetest.Row{
+			{Name: "in a local cluster", Given: inCluster, Succeeds: "promote -e prod",
+				Then: "omits BRINGS api; deploy prod; ran none; " + rebuildInDev + "; roll-out; live prod/api v1-rebuilt"},
+			{Name: "when it is renamed", Given: inRegistry + "rename prod/api image; push", Succeeds: "promote -e prod",
+				Then: "omits BRINGS image; show desired/prod:units/image.yaml; omits testedImage"},
+			{Name: "when its counterpart is renamed", Given: inRegistry + "rename dev/api image; deploy dev", Succeeds: "promote -e prod",
+				Then: "omits BRINGS api; deploy prod; ran none"},
+		},
+	}.Run(t)
+}
