@@ -37,13 +37,18 @@ func (b *Builder) PromotedImages(ctx context.Context, view *environment.View, c 
 	return images, nil
 }
 
-// TakesRebuiltImage reports whether the promotion in progress gives a desired Unit another image although its document and files stay.
-func (b *Builder) TakesRebuiltImage(ctx context.Context, view *environment.View, u *observed.Unit) (bool, error) {
+// NewImage returns the tested image that the promotion in progress newly gives a desired Unit, or "". It assumes that the Unit keeps its
+// document, and gets the files of a commit.
+func (b *Builder) NewImage(ctx context.Context, view *environment.View, u *observed.Unit, revision string) (string, error) {
 	if !resource.BuildsImage(u.Kind, u.Spec) {
-		return false, nil
+		return "", nil
 	}
-	uri, err := imageChooser{b, view}.TestedImage(ctx, view.State, desired.ImageUnit{Name: u.Name, Kind: u.Kind, Spec: u.Spec})
-	return uri != resource.TestedImage(u.Spec), err
+	source := u.Spec.Get("source").With("revision", document.NewString(revision)).Without("inputHash")
+	uri, err := imageChooser{b, view}.choose(ctx, view.State, u, desired.ImageUnit{Name: u.Name, Kind: u.Kind, Spec: u.Spec.With("source", source)})
+	if uri == resource.TestedImage(u.Spec) {
+		return "", err
+	}
+	return uri, err
 }
 
 // An imageFinder finds the PromotedImages of a candidate, each after the images that it is built on.

@@ -41,11 +41,14 @@ func (r *Release) MayHaveFix(ctx context.Context, files releases.FileComparer, e
 	return r.Graph.WithUndeclaredImages(r.Graph.WholeServices(slices.Concat(service.Units, withdrawn)))
 }
 
-// A part is one piece of the content that a Unit takes from the source: its shared files, a promoted value or its template text.
+// A part is one piece of the content that a Unit takes from the source: its shared files, its tested image, a promoted value or its
+// template text.
 type part struct {
 	unit *unit
 	// builds are the files from which the part is built, if it is an Artifact or the source of one.
 	builds []sourceenv.Files
+	// isImage is set for a tested image. That is no fix, because a nightly rebuild would then release any code.
+	isImage bool
 	// isIn reports whether a Unit of some state was given the part, even if it still waits for it.
 	isIn func(state *sourceenv.EnvironmentState, name string) (bool, error)
 }
@@ -131,7 +134,7 @@ const (
 func (d *draft) judgePart(ctx context.Context, r SiblingRollback, before *sourceenv.EnvironmentState, p part) (verdict, error) {
 	name := d.nameInSibling(before, r, p.unit)
 	had, err := p.isIn(before, name)
-	if err != nil {
+	if err != nil || (!had && p.isImage) {
 		return accepted, err
 	}
 	if !had {
@@ -181,11 +184,15 @@ func (d *draft) gainedParts(ctx context.Context, u *unit) (gained []part, _ erro
 	if err != nil {
 		return nil, err
 	}
+	images, err := d.imageParts(ctx, u)
+	if err != nil {
+		return nil, err
+	}
 	target, err := d.tracer.At(d.Target.Environment, d.Target.Desired)
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range slices.Concat(d.fileParts(ctx, u), values, d.textParts(ctx, u)) {
+	for _, p := range slices.Concat(d.fileParts(ctx, u), images, values, d.textParts(ctx, u)) {
 		has, err := p.isIn(target, u.formerName())
 		if err := gitstate.UnlessLost(ctx, err); err != nil {
 			return nil, err
@@ -211,6 +218,22 @@ func (d *draft) fileParts(ctx context.Context, u *unit) []part {
 		return len(changed) == 0, err
 	}
 	return []part{{unit: u, builds: []sourceenv.Files{{Name: u.Name(), Inputs: d.inputsOf(u).At(u.choice.Revision)}}, isIn: isIn}}
+}
+
+// imageParts returns the part with the tested image of a Unit, if it gets a new one. Each environment has its own copy, so the digest counts.
+func (d *draft) imageParts(ctx context.Context, u *unit) ([]part, error) {
+	if u.current == nil || u.choice.Revision == "" {
+		return nil, nil
+	}
+	image, err := d.Trial.NewImage(ctx, d.Target, u.current, u.choice.Revision)
+	if image == "" || err != nil {
+		return nil, err
+	}
+	isIn := func(state *sourceenv.EnvironmentState, name string) (bool, error) {
+		has := state.State.Unit(name)
+		return has != nil && resource.ImageDigest(resource.TestedImage(has.Spec)) == resource.ImageDigest(image), nil
+	}
+	return []part{{unit: u, isImage: true, isIn: isIn}}, nil
 }
 
 // valueParts returns a part for each value and Artifact that a Unit takes from the promotion.

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -100,6 +101,34 @@ func TestUnitKeepsItsLaterBuild(t *testing.T) {
 				Then: "omits BRINGS image; show desired/prod:units/image.yaml; omits testedImage"},
 			{Name: "when its counterpart is renamed", Given: inRegistry + "rename dev/api image; deploy dev", Succeeds: "promote -e prod",
 				Then: "omits BRINGS api; deploy prod; ran none"},
+		},
+	}.Run(t)
+}
+
+// eu and prod are both promoted from dev, and each has a repository of its own.
+func TestImageThatAnotherTargetRolledBack(t *testing.T) {
+	hosttest.Long(t)
+	const (
+		because = "app is left out: it would get the release that eu rolled back"
+		undo    = "; to-eu; rollback -e eu --to previous --reason errors --converge --yes --service app; release other v2; deploy dev"
+	)
+	steps := adviceSteps()
+	steps["to-eu"] = enginetest.Macro("deploy dev; promote -e eu; deploy eu")
+	enginetest.Table{
+		Steps: steps,
+		Given: `set prod spec.policy {promote: proven}; copy prod deployment/environments/eu/environment.yaml; set eu metadata.name eu
+			both unit app; unit eu/app; both image api app; image eu/api app; both unit other; unit eu/other
+			replace prod/api registry.invalid prod.invalid; replace eu/api registry.invalid eu.invalid; deploy dev; roll-out; to-eu`,
+		Rows: []enginetest.Row{
+			{Name: "a rebuild", Given: rebuildInDev + undo, LeavesOut: "promote -e prod", Says: because,
+				Then: "omits BRINGS api; " + keepsImage, Allows: "roll-out --service app; " + takesImage},
+			{Name: "a rebuild of code that the target lacks", Given: "release api v2; to-eu; " + rebuildInDev + undo,
+				LeavesOut: "promote -e prod", Says: because,
+				Then: keepsImage, Allows: "release api v3; deploy dev; roll-out; live prod/app v1 image=v3"},
+			{Name: "a rebuild is no fix", Given: "release app v2" + undo + "; " + rebuildInDev, LeavesOut: "promote -e prod", Says: because,
+				Then: keepsImage, Allows: "release app v3; deploy dev; roll-out; live prod/app v3 image=v1-rebuilt"},
+			{Name: "not if the target builds its own", Given: "set prod/api spec.build.args.STAGE prod; push; roll-out; release api v2; to-eu; " + rebuildInDev + undo,
+				Succeeds: "promote -e prod", Then: "omits left out; deploy prod; live prod/app v1 image=v2"},
 		},
 	}.Run(t)
 }
