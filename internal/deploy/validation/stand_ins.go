@@ -6,12 +6,14 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// A StandIn is a part of a spec that is meant to bring a value, but would itself be deployed: an expression of GitHub Actions, an output in
-// the syntax of Terraform, or a secret source in a field that takes none. validate warns about each, and the builder refuses a new one.
+// A StandIn is a part of a spec that is meant to bring a value, but would itself be deployed: an expression of GitHub Actions, that of a
+// template in a direct Unit, an output in the syntax of Terraform, or a secret source in a field that takes none. validate warns about each,
+// and the builder refuses a new one.
 type StandIn struct {
 	// Pointer locates Value, the string or the mapping, below spec.
 	Pointer string
@@ -29,6 +31,13 @@ func StandIns(name, kind string, spec *document.Node, isUnit func(name string) b
 		for _, property := range stack.WorkflowProperties(value.Str()) {
 			message, fix := stack.WorkflowProblem(property)
 			found = append(found, StandIn{Pointer: pointer, Value: value, Expression: property, OfWorkflow: true, Message: message, Fix: fix})
+		}
+		if resource.StackOf(name) != "" {
+			continue
+		}
+		for _, variable := range stack.TemplateVariables(value.Str()) {
+			message, fix := stack.DirectUnitProblem(variable)
+			found = append(found, StandIn{Pointer: pointer, Value: value, Expression: variable, Message: message, Fix: fix})
 		}
 	}
 	for _, i := range interpolationsIn(spec) {

@@ -33,6 +33,9 @@ func TestTextInPlaceOfAValue(t *testing.T) {
 				"; var dev/app input {fromEnvironment: {pointer: /parameters/password}}", asText),
 			refused("a parameter of a Stack", `set template spec.parameters [{name: word, type: string}]; set dev/shop spec.parameters.word `+password+
 				`; set template spec.unitTemplates.api.spec.terraform.variables.input "a-${{ parameters.word }}"`, "secrets.PASSWORD…the parameter word"),
+			refused("the name of the environment", `var dev/app input "shop-${{ environment }}"`, "app.yaml:…${{ environment }} is deployed as text"),
+			refused("the name of a Stack", `var dev/app input "${{stack}}"`, "${{ stack }} is deployed as text…make this Unit from a template"),
+			refused("a parameter in a direct Unit", `var dev/app input "${{ parameters.size }}"`, "${{ parameters.size }} is deployed as text"),
 			refused("an output", `var dev/app input "\x24{net.outputs.release}"`, "{fromReceipt: {unit: net, pointer: /outputs/release}}"),
 			refused("an output of the same Stack", `set template spec.unitTemplates.web.spec.terraform.variables.size "\x24{api.outputs.release}"`,
 				"service.yaml:…{fromReceipt: {unit: api"),
@@ -44,7 +47,8 @@ func TestTextInPlaceOfAValue(t *testing.T) {
 				var dev/app input `+password, asText),
 			{
 				Name: "the text of other programs",
-				Given: `var dev/app input "\x24{net.release} \x24{aws:username} \x24{HOME} \x24{other.outputs.id} ${{ variables.pool }} ${{ stack }}"
+				Given: `var dev/app input "\x24{net.release} \x24{aws:username} \x24{HOME} \x24{other.outputs.id} ${{ variables.pool }} $${{ stack }}"
+					var dev/net input "steps:\x0a  - ${{ parameters.pool }}"; set template spec.unitTemplates.web.spec.terraform.variables.size "$${{ stack }}"
 					set template spec.unitTemplates.api.spec.terraform.variables.input "$${{ github.sha }}"; push`,
 				Succeeds: converge,
 				Then:     "live dev/shop/api v1 input=${{ github.sha }}",
@@ -60,6 +64,11 @@ func TestTextInPlaceOfAValue(t *testing.T) {
 				Says:     "is deployed as text",
 				Then: `var dev/app input "a ${{ secrets.PASSWORD }}"; unit prod/app; var prod/app size "a ${{ secrets.PASSWORD }}"; ship
 					live prod/app v2 size=a ${{ secrets.PASSWORD }}`,
+			}, {
+				Name:     "a deployed expression of a template is released",
+				Given:    `publish "${{ stack }}"; var dev/app input "${{ stack }}"; release app v2; push`,
+				Succeeds: converge,
+				Then:     "live dev/app v2 input=${{ stack }}",
 			}, {
 				Name:     "a rollback restores removed text",
 				Given:    old + "var dev/app input new; deploy dev",

@@ -62,8 +62,8 @@ func TestUnexpandedExpressions(t *testing.T) {
 				stderr job.yaml:…/variables/input: ${{ environment }} is deployed as text, because only a StackTemplate expands…¶
 				stderr prod/environment.yaml:…/spec/parameters/domain: ${{ stack }} is deployed as text…¶
 				stderr orders.yaml:…not expanded write the value itself, or move the expression to the parameter's default
-				plan -e dev --documents-only; count 2 is deployed as text
-				deploy dev --unit job; count 2 is deployed as text; live dev/job v1 input=acme-${{ environment }}`,
+				var dev/job input acme; push; plan -e dev --documents-only; count 1 is deployed as text
+				deploy dev --unit job; count 1 is deployed as text; live dev/job v1 input=acme`,
 		}, {
 			Name:     "an override is expanded with its template",
 			Given:    `set prod/orders spec.overrides.web.inputs.TIER "${{ stack }}"`,
