@@ -57,6 +57,8 @@ type ExistingUnit struct {
 type Proposal struct {
 	// Environments are sorted.
 	Environments []string
+	// FoundEnvironments also has those of the skipped instances.
+	FoundEnvironments []string
 	// AssumedEnvironments are those that only the files of applications name.
 	AssumedEnvironments []string
 	// Stages group the environments in the order of deployment.
@@ -197,6 +199,9 @@ func (a *adoption) proposal() Proposal {
 	a.reportUnusedFiles()
 	p := Proposal{AwaitsStacks: len(a.awaitingStacks) > 0}
 	for _, in := range filter(a.instances, func(in *instance) bool { return !in.leftOut }) {
+		if len(in.label) > 0 {
+			p.FoundEnvironments = lists.AppendNew(p.FoundEnvironments, in.environment)
+		}
 		if in.skipped() {
 			p.Skipped++
 			a.notes.Merge(in.questions)
