@@ -52,6 +52,7 @@ func TestInputsOfBuildSteps(t *testing.T) {
 
 func TestSourceThatNamesAnotherRepository(t *testing.T) {
 	t.Parallel()
+	const other = "names another repository than the one to which the image of api/Dockerfile will be pushed."
 	chart := func(image string) files {
 		return files{"c/Chart.yaml": "name: api", "c/values.yaml": "image: " + image}
 	}
@@ -59,14 +60,15 @@ func TestSourceThatNamesAnotherRepository(t *testing.T) {
 		files          files
 		registry, want string
 	}{
-		"a chart":                {chart("{repository: acme/api}"), "acme", "c (acme/api): names another repository than acme/api-image"},
-		"manifests":              {files{"k8s/a.yaml": pod("r.io/api:1")}, "r.io", "k8s (r.io/api): names another repository than r.io/api-image"},
-		"another registry":       {chart("{registry: q.io, repository: acme/api-image}"), "acme", "c (q.io/acme/api-image): names another"},
-		"the same":               {chart("{registry: r.io, repository: acme/api-image}"), "r.io/acme", ""},
-		"the same on Docker Hub": {chart("acme/api-image:1"), "docker.io/acme", ""},
-		"a bare name":            {chart("api"), "acme", ""},
-		"a placeholder":          {chart("$REGISTRY/api"), "acme", ""},
-		"no answer yet":          {chart("acme/api"), "", ""},
+		"a chart":                         {chart("{repository: acme/api}"), "acme", "c (acme/api): " + other + noteNewOnDockerHub},
+		"manifests":                       {files{"k8s/a.yaml": pod("r.io/api:1")}, "r.io", "k8s (r.io/api): " + other + " To keep"},
+		"a registry for each environment": {chart("{repository: acme/api}"), "r.io/{environment}", "c (acme/api): " + other + " To keep"},
+		"another registry":                {chart("{registry: q.io, repository: acme/api-image}"), "acme", "c (q.io/acme/api-image): names another"},
+		"the same":                        {chart("{registry: r.io, repository: acme/api-image}"), "r.io/acme", ""},
+		"the same on Docker Hub":          {chart("acme/api-image:1"), "docker.io/acme", ""},
+		"a bare name":                     {chart("api"), "acme", ""},
+		"a placeholder":                   {chart("$REGISTRY/api"), "acme", ""},
+		"no answer yet":                   {chart("acme/api"), "", ""},
 	} {
 		test.files["api/Dockerfile"] = ""
 		answers := allAnswers

@@ -13,8 +13,9 @@ import (
 const defaultDockerfile = "Dockerfile"
 
 var (
-	// dockerfileName matches Dockerfile, VARIANT.Dockerfile and Dockerfile.VARIANT, and captures the variant.
-	dockerfileName = regexp.MustCompile(`^(?:(?:Docker|Container)file(?:[.-]([\w-]+))?|([\w-]+)\.[Dd]ockerfile)$`)
+	// dockerfileName matches Dockerfile, dockerfile, VARIANT.Dockerfile and Dockerfile.VARIANT, and captures the variant. A lower-case name has
+	// no suffix, because dockerfile.go is source code.
+	dockerfileName = regexp.MustCompile(`^(?:dockerfile|(?:Docker|Container)file(?:[.-]([\w-]+))?|([\w-]+)\.[Dd]ockerfile)$`)
 	// otherExtensions mark a file that accompanies or generates a Dockerfile.
 	otherExtensions = strings.Fields(".dockerignore .md .j2 .tpl .tmpl .template .in .bak .orig")
 	// packagingDirs hold the Dockerfile for the code in a parent directory.

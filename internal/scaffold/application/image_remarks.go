@@ -63,9 +63,19 @@ func (p *proposer) remarkOnRepositories(d *draft, e Environment) {
 		pushed := producer.Spec.Path("publish", "targets", firstTarget(producer), "repository").Str() // "" for a reference
 		isRepository := s.repository != "" && strings.Contains(named, "/") && !hasTemplateSyntax(named) && !isPlaceholder(named)
 		if isRepository && pushed != "" && dockerHub.ReplaceAllString(named, "") != dockerHub.ReplaceAllString(pushed, "") {
-			p.notes.Add(fmt.Sprintf(noteOtherRepository, pushed, s.image.unit), d.place+" ("+named+")")
+			p.notes.Add(fmt.Sprintf(noteOtherRepository, s.image.dockerfile, riskOfPushing(pushed)), d.place+" ("+named+")")
 		}
 	}
+}
+
+// riskOfPushing returns the warning for a push to a repository that may not exist yet, or "".
+func riskOfPushing(repository string) string {
+	host, _, _ := strings.Cut(repository, "/")
+	namesRegistry := strings.ContainsAny(host, ".:") || host == "localhost"
+	if namesRegistry && !dockerHub.MatchString(repository) {
+		return ""
+	}
+	return noteNewOnDockerHub
 }
 
 // suggest adds to a note the lines that connect each of the slots to its match. If none has a match, any names would be a blind
@@ -77,8 +87,8 @@ func (p *proposer) suggest(note string, e Environment, slots []*slot, form form)
 		d := p.draftOf[e.Units[unit]]
 		hasUnit := e.Units[unit] != nil && (d == nil || d.overlap == accepted)
 		if target := firstTarget(e.Units[s.image.unit]); hasUnit && target != "" {
-			examples = append(examples, fmt.Sprintf("# If %s is the image of %s, merge this into each units/%s.yaml:\n%s",
-				cmp.Or(s.repository, "the value "+s.at), s.image.unit, unit, s.fields(s.image.unit, target)))
+			examples = append(examples, fmt.Sprintf("# If %s is the image of %s, merge this into each Unit of %s:\n%s",
+				cmp.Or(s.repository, "the value "+s.at), s.image.unit, s.source.dir, s.fields(s.image.unit, target)))
 		}
 	}
 	if len(examples) == 0 {

@@ -11,6 +11,8 @@ const (
 	noteUnreadable     = "cannot be read, so it gets no Unit. Correct it, or pass --exclude ROOT"
 	notePublishedChart = "deploys a chart from outside the repository, which gets no Unit. Keep that step, or write a " + releaseKind +
 		" Unit with its chart, releaseName and values"
+	noteHelmfile = "gets no Unit, because a helmfile defines its releases. Write a " + releaseKind + " Unit for each of them: " +
+		"see docs/guides/helmfile-and-flux.md"
 	// noteSameObjects takes the environments.
 	noteSameObjects = "skipped, because %s would deploy the same objects to one cluster. " +
 		"Separate the environments with --kube-context or, unless the manifests name the namespace, with --namespace, as in 'NAME-{environment}'"
@@ -24,12 +26,13 @@ const (
 
 // Reasons why a Unit leaves out a file.
 const (
-	noteFileOfOtherEnvironment = "is named after none of the environments, so it is left out. If it applies, add it to materialize.paths"
-	noteInvalidManifest        = "is left out, because it is a template, a symbolic link or not a valid manifest"
-	noteNoManifest             = "is left out, because it is no manifest or belongs to another tool. If kubectl applies it, add it to materialize.paths"
-	noteControllerFile         = "is left out, because it configures Argo CD or Flux"
-	noteRepeatedObject         = "is left out where another file of the Unit declares the same object. Check materialize.paths"
-	noteUnusedValues           = "looks like a values file, but no Unit uses it. If it applies, add it to valuesFiles, or its environment with --environments"
+	noteFileOfOtherEnvironment   = "is named after none of the environments, so it is left out. If it applies, add it to materialize.paths"
+	noteInvalidManifest          = "is left out, because it is a template, a symbolic link or not a valid manifest"
+	noteNoManifest               = "is left out, because it is no manifest or belongs to another tool. If kubectl applies it, add it to materialize.paths"
+	noteControllerFile           = "is left out, because it configures Argo CD or Flux"
+	noteRepeatedObject           = "is left out where another file of the Unit declares the same object. Check materialize.paths"
+	noteUnusedValues             = "looks like a values file, but no Unit uses it. If it applies, add it to valuesFiles"
+	noteValuesOfOtherEnvironment = noteUnusedValues + ", or its environment with --environments"
 )
 
 // Remarks on Units.
@@ -54,9 +57,10 @@ const (
 	noteGuessedImage = "is assumed to be the image of %s. If it is not, remove its fromArtifact references from the Units"
 	// noteBuildInput takes the input and its remedy.
 	noteBuildInput = "a job seems to build it with the input %s, which the Unit lacks. %s"
-	// noteOtherRepository takes a repository and the Unit that pushes to it.
-	noteOtherRepository = "names another repository than %s, to which its image will be pushed. If that is new, Docker Hub would create it as a public one. " +
-		"To keep the old one, set it in publish.targets of each units/%s.yaml"
+	// noteOtherRepository takes a Dockerfile, and noteNewOnDockerHub or "".
+	noteOtherRepository = "names another repository than the one to which the image of %s will be pushed.%s " +
+		"To keep the old one, set it in publish.targets of the image's Unit"
+	noteNewOnDockerHub = " If that is new, Docker Hub would create it as a public one."
 	// noteNoCounterpart takes the environments.
 	noteNoCounterpart = "has no counterpart in %s, so the application gets no Unit there"
 	// noteNoWorkloadIn takes an environment.

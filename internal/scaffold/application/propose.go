@@ -137,6 +137,8 @@ func (p *proposer) findSources() {
 		case resource.StackOf(unit) != "":
 		case !isWanted && p.names.setAside(s.dir) != "":
 			p.notes.Add(p.names.setAside(s.dir), s.dir)
+		case !isWanted && s.form == chartForm && p.Repository.belongsToHelmfile(s.dir):
+			p.notes.Add(noteHelmfile, s.dir)
 		case !isWanted && s.partOf != "":
 			p.notes.Add(fmt.Sprintf(noteDependency, s.partOf), s.dir)
 		case !isWanted && isOtherEnvironment:

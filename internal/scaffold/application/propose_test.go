@@ -36,12 +36,13 @@ var noteLabels = map[string]string{noteOtherEnvironment: "OTHER", noteFixture: "
 	noteTemplateSyntax: "VARIABLE", noteGuessedRelease: "GUESSED", noteNoCounterpart: "NO-COUNTERPART", noteOwnNamespace: "OWN-NAMESPACE",
 	noteSharedObject: "SHARED", noteSameImage: "SAME-IMAGE", noteKept: "KEPT", noteNoWorkloadIn: "NO-WORKLOAD-IN", noteHidden: "HIDDEN",
 	noteGuessedImage: "ASSUMED", noteNoManifest: "NO-MANIFEST", noteTemplate: "TEMPLATE", noteSameChartName: "SAME-NAME",
-	noteBuildArguments: "ARGUMENTS", noteTestDirectory: "TEST", noteOtherRepository: "REPOSITORY"}
+	noteBuildArguments: "ARGUMENTS", noteTestDirectory: "TEST", noteOtherRepository: "REPOSITORY",
+	noteValuesOfOtherEnvironment: "OTHER-VALUES", noteHelmfile: "HELMFILE"}
 
 func labelOf(n scaffold.Note) string {
 	verbs := regexp.MustCompile(`%(\\\[1\\\])?s`)
 	for format, label := range noteLabels {
-		if regexp.MustCompile("^" + verbs.ReplaceAllString(regexp.QuoteMeta(format), ".+") + "$").MatchString(n.Text) {
+		if regexp.MustCompile("^" + verbs.ReplaceAllString(regexp.QuoteMeta(format), ".*") + "$").MatchString(n.Text) {
 			return strings.Join(n.Places, ",") + " " + label
 		}
 	}
@@ -157,7 +158,9 @@ func TestCharts(t *testing.T) {
 		"values of the environments": {files: files{"Dockerfile": "", "c/Chart.yaml": "name: app", "c/values.yaml": "image: {tag: a}",
 			"values-dev.yaml": "image: {repository: acme/x}", "values-qa.yaml": ""},
 			units: list("prod: app c", "dev: app c ../values-dev.yaml image=shop-image", "shop-image"),
-			notes: list("c (acme/x) ASSUMED", "c NO-IMAGE", "values-qa.yaml UNUSED-VALUES")},
+			notes: list("c (acme/x) ASSUMED", "c NO-IMAGE", "values-qa.yaml OTHER-VALUES")},
+		"unused values of an environment that exists": {files: files{"c/Chart.yaml": "name: app", "c/dev-eu-values.yaml": "", "c/prod-values.yaml": ""},
+			units: list("dev: app c", "prod: app c prod-values.yaml"), notes: list("c/dev-eu-values.yaml UNUSED-VALUES")},
 		"a chart for each environment": {files: files{"dev/c/Chart.yaml": "name: app", "prod/c/Chart.yaml": "name: app", "demo/Chart.yaml": "name: demo"},
 			units: list("dev: app dev/c", "prod: app prod/c", "demo demo")},
 		"an umbrella chart": {files: files{"api/Dockerfile": "", "api/c/Chart.yaml": "name: server", "api/c/values.yaml": standardValues,
@@ -167,6 +170,11 @@ func TestCharts(t *testing.T) {
 			"ci.sh": "helm upgrade --install \\\n  a ./a\nhelm upgrade -i shop b --wait"}, units: list("a a", "b b"), notes: list("b (b) GUESSED")},
 		"limited to an environment": {files: files{"a/Chart.yaml": "name: a", "b/Chart.yaml": "name: b"}, assignments: list("a:shared", "b:prod"),
 			units: list("shared: a a", "prod: b b")},
+		"a lower-case name": {files: files{"api/dockerfile": ""}, units: list("api-image")},
+		"beside a helmfile": {files: files{"helmfile.yaml": "", "charts/app/Chart.yaml": "name: app"}, notes: list("charts/app HELMFILE")},
+		"named in a helmfile": {files: files{"ops/helmfile.d/a.yaml.gotmpl": "chart: ../../a", "a/Chart.yaml": "name: a", "b/Chart.yaml": "name: b"},
+			units: list("b b"), notes: list("a HELMFILE")},
+		"assigned despite a helmfile": {files: files{"helmfile.yaml": "", "a/Chart.yaml": "name: a"}, assignments: list("a:dev"), units: list("dev: a a")},
 		"nothing to install": {files: files{"Dockerfile.dockerignore": "", "Dockerfile.build.yaml": "", "dockerfile.go": "", "e2e/Dockerfile": "",
 			"l/Chart.yaml": "{name: l, type: library}", "l/charts/sub/Chart.yaml": "name: sub", "bad/Chart.yaml": "["},
 			notes: list("bad/Chart.yaml UNREADABLE", "e2e/Dockerfile FIXTURE")},

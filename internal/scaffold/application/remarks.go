@@ -64,7 +64,11 @@ func (p *proposer) usedValuesFiles() map[string]bool {
 func (p *proposer) remarkOnChart(d *draft, usedValues, installed map[string]bool) {
 	isLeftOut := func(f valuesFile) bool { return !usedValues[f.path] && f.looksUsed(p.names) }
 	for _, f := range p.Repository.valuesCandidates(d.SourcePath, isLeftOut) {
-		p.notes.Add(noteUnusedValues, f.path)
+		if slices.ContainsFunc(p.names, f.mentions) {
+			p.notes.Add(noteUnusedValues, f.path)
+		} else {
+			p.notes.Add(noteValuesOfOtherEnvironment, f.path)
+		}
 	}
 	hasChartName := d.ReleaseName == d.source.name
 	if len(p.JobFiles) > 0 && !d.isPending() && hasChartName && !installed[d.ReleaseName] {

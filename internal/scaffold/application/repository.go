@@ -40,7 +40,7 @@ type Repository struct {
 	tree  fs.FS
 	scope Scope
 	// The lists are in the order of a walk, and include the excluded files.
-	dockerfiles, chartDirs, kustomizationDirs, yamlFiles, templates []string
+	dockerfiles, chartDirs, kustomizationDirs, yamlFiles, templates, helmfiles []string
 	// dataFiles holds, for each directory, the files in or below it that kubectl would read: YAML and JSON.
 	dataFiles map[string][]string
 	// plain returns the files with manifests that belong to no chart and no kustomization.
@@ -103,6 +103,8 @@ func (r *Repository) add(file string, entry fs.DirEntry) {
 		r.dockerfiles = append(r.dockerfiles, file)
 	case slices.Contains(templateExtensions, path.Ext(name)):
 		r.templates = append(r.templates, file)
+	case helmfileName.MatchString(file):
+		r.helmfiles = append(r.helmfiles, file)
 	case name == chartFile:
 		r.chartDirs = append(r.chartDirs, dir)
 	case slices.Contains(kustomizationNames, name) && !slices.Contains(r.kustomizationDirs, dir):
