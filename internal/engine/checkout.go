@@ -77,7 +77,11 @@ func (co *Checkout) DefaultRevision(ctx context.Context, r apply.Request) string
 		if err != nil {
 			return ""
 		}
-		for _, file := range listing.Documents {
+		files := listing.Documents
+		if len(listing.Stacks) > 0 {
+			files = append(files, listing.Stacks[0].File)
+		}
+		for _, file := range files {
 			if !co.isCommitted(file, head, committed) {
 				return ""
 			}

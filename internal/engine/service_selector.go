@@ -270,15 +270,20 @@ func (s *ServiceSelector) explainUnpromotable(ctx context.Context, target *envir
 	return err
 }
 
-// lackedDocuments returns the paths that a target would have for some documents of a source, unless it has them. dir returns the directory
-// of their kind.
+// lackedDocuments returns the paths or list entries that a target would have for some documents of a source, unless it has them. dir
+// returns the directory of their kind.
 func lackedDocuments(target *environment.Scope, source string, dir func(environments, name string) string, names []string) (files []string) {
 	own := dir(target.Project.EnvironmentsPath, target.Environment)
 	existing, _ := authored.ByName(target.Tree, own)                                        // the catalog has read them
-	theirs, _ := authored.ByName(target.Tree, dir(target.Project.EnvironmentsPath, source)) // likewise
+	theirs, _ := authored.Places(target.Tree, dir(target.Project.EnvironmentsPath, source)) // likewise
 	for _, name := range names {
-		if existing[name] == "" && theirs[name] != "" {
-			files = append(files, path.Join(own, path.Base(theirs[name])))
+		switch place, found := theirs[name]; {
+		case !found || existing[name] != "":
+		case place.IsListed():
+			line, _ := target.Configuration.Document.Locate("/spec/stacks")
+			files = append(files, fmt.Sprintf("%s to spec.stacks in %s:%d", name, target.Configuration.File, line))
+		default:
+			files = append(files, path.Join(own, path.Base(place.File)))
 		}
 	}
 	return files

@@ -21,8 +21,9 @@ type Effect struct {
 	Unit   string
 	Action EffectAction
 	Reason reason.List
-	// Document, SourceDir and Release are those of a UnitResult. Only a converge sets them.
+	// Document, DocumentLine, SourceDir and Release are those of a UnitResult. Only a converge sets them.
 	Document, SourceDir string
+	DocumentLine        int
 	Release             ReleaseName
 	// Retention says why a teardown leaves the resources in place, or is "". Recreated is set if a new Unit of this name follows it.
 	Retention string

@@ -41,6 +41,8 @@ type UnitStatus struct {
 	// reports that the planned pull request changes the line at Position.
 	Document string
 	Edited   bool
+	// DocumentLine is the line of the Stack's name if Document is the Environment that lists it, and otherwise 0.
+	DocumentLine int
 	// Template names the StackTemplate and its abbreviated digest, such as "service@1f7829d19124", for a Unit of a Stack.
 	Template string
 	// DeleteWith deletes the Unit, if its document was removed. Otherwise it is nil.

@@ -20,7 +20,8 @@ func (e Expansion) NeedsEdit(problem *document.Error) bool {
 	}
 	promoted := e.builder.documents.stacksOfPromotedTemplates()
 	for _, s := range docs.Stacks {
-		if s.File == problem.File && promoted[s.Name] {
+		isInStack := s.File == problem.File && (!s.IsListed() || s.Line == int(problem.Line))
+		if isInStack && promoted[s.Name] {
 			return false
 		}
 	}

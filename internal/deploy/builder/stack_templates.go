@@ -58,3 +58,21 @@ func (docs *Documents) addImpliedTemplates(tree *authored.Tree, s *environment.S
 	}
 	return errors.Join(errs...)
 }
+
+// checkListedTemplates refuses the listed Stacks whose template is neither among the documents nor in the environment's directories.
+func (docs *Documents) checkListedTemplates(tree *authored.Tree, s *environment.Scope) error {
+	dirs := authored.TemplatesOf(s.Project.EnvironmentsPath, s.Environment, s.Project.StackTemplatesPath)
+	version := &Version{Documents: docs}
+	var errs []error
+	for _, st := range docs.Stacks {
+		if !st.IsListed() || version.Template(st.Name) != nil {
+			continue
+		}
+		file, err := authored.FindTemplate(tree, dirs, st.Name)
+		if err == nil && file == "" {
+			err = authored.MissingTemplate(st.File, st.Spec.Get("template"), s.Project.StackTemplatesPath, "correct the name, or create it")
+		}
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
+}

@@ -125,7 +125,7 @@ func (c cloneReport) changedDocuments(committed *authored.Tree) []string {
 	files := c.documents.Files()
 	// Runs with Stacks and promotions read the Environment and the Project from the commit. Other runs read them from the worktree, so
 	// they leave out no edit.
-	if c.documents.HasProjectionContext() || c.promotes {
+	if c.documents.HasProjectionContext() || c.promotes || len(scope.Configuration.Stacks) > 0 {
 		files = append(files, scope.Configuration.File, scope.Project.File)
 	}
 	changed := slices.DeleteFunc(files, func(file string) bool {

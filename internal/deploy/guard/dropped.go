@@ -218,7 +218,7 @@ func (k ageCheck) replacedDocuments(ctx context.Context, unit, origin string) (f
 		files = append(files, has.Template(stack.TemplateName()).File)
 	}
 	slices.Sort(files)
-	return files, nil
+	return slices.Compact(files), nil
 }
 
 // keepsDocuments reports whether a setting leaves a Unit the documents of an earlier commit.

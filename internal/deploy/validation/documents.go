@@ -34,7 +34,7 @@ func (v *validation) checkFile(file string) error {
 		if err != nil {
 			return err
 		}
-		return env.CheckPlacement()
+		return errors.Join(env.CheckPlacement(), v.checkListedStacks(env))
 	case n.Get("apiVersion").Str() == resource.UnitAPI:
 		if _, err := v.checkUnit(file, n); err != nil {
 			return err

@@ -60,14 +60,24 @@ func (r *documentReader) lint(file string, n *document.Node) {
 // eachDocument calls check for each document in a directory of Units, Stacks or StackTemplates, and reports the errors. The result
 // maps the name of each document to whether it has an error.
 func (r *documentReader) eachDocument(dir string, check func(file string, n *document.Node) error) (invalid map[string]bool) {
+	return r.eachFile(dir, r.list(dir), check)
+}
+
+// list lists a directory of documents, and reports its errors and skipped files.
+func (r *documentReader) list(dir string) authored.Listing {
 	listing, err := authored.List(r.tree, dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+		return authored.Listing{}
 	}
 	if text := Skipped(dir, listing.Skipped); text != "" {
 		r.problems.warn(&document.Error{File: dir, Message: text})
 	}
 	r.problems.fail(err)
+	return listing
+}
+
+// eachFile is eachDocument for a directory that is already listed.
+func (r *documentReader) eachFile(dir string, listing authored.Listing, check func(file string, n *document.Node) error) (invalid map[string]bool) {
 	files := map[string]string{} // by document name
 	invalid = map[string]bool{}
 	checkOne := func(file string) error {

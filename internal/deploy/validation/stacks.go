@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -17,27 +18,27 @@ import (
 // checkStacks checks the Stacks of an environment, expands their templates into Units, and adds those Units to the graph g.
 func (v *validation) checkStacks(environment string, g *unitGraph) {
 	env := v.configuration(environment)
-	invalid := v.documents.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
+	dir := authored.StacksOf(v.project.EnvironmentsPath, environment)
+	listing := v.documents.list(dir)
+	invalid := v.documents.eachFile(dir, listing, func(file string, n *document.Node) error {
 		s, err := resource.AuthoredRootFromNode("Stack", file, n)
 		if err != nil {
 			return err
 		}
-		template := v.templates.templateOf(environment, s)
-		g.stacks = append(g.stacks, s.Name)
-		g.templates = append(g.templates, template)
-		units, err := v.expand(env, template, s)
-		v.problems.failOnce(s.Name, err)
-		g.unexpanded[s.Name] = template == nil || err != nil
-		for _, entry := range s.Spec.Get("artifactImports").Items() {
-			g.imported[s.Name+"/"+entry.Get("unit").Str()] = true
-		}
-		for _, u := range units {
-			name := s.Name + "/" + u.unit.Name
-			g.units[name] = u.unit
-			g.dependsOn[name] = u.dependsOn
-		}
+		v.addStack(g, env, v.templates.templateOf(environment, s), s)
 		return checkStem(file, s.Name)
 	})
+	for _, listed := range listing.Stacks {
+		if _, hasDocument := invalid[listed.Name]; hasDocument { // the listing has reported it
+			continue
+		}
+		s, err := listed.Decode()
+		if err != nil {
+			v.problems.fail(err)
+			continue
+		}
+		v.addStack(g, env, v.templates.listedTemplate(environment, s), s)
+	}
 	for name, isInvalid := range invalid {
 		g.unexpanded[name] = g.unexpanded[name] || isInvalid
 	}
@@ -45,6 +46,40 @@ func (v *validation) checkStacks(environment string, g *unitGraph) {
 	for name, isInvalid := range g.invalid {
 		g.unexpanded[name] = g.unexpanded[name] || isInvalid
 	}
+}
+
+// addStack expands a Stack, and adds its Units to the graph g. template is nil if its text is unknown.
+func (v *validation) addStack(g *unitGraph, env *resource.Environment, template *stack.Template, s *resource.AuthoredRoot) {
+	g.stacks = append(g.stacks, s.Name)
+	g.templates = append(g.templates, template)
+	units, err := v.expand(env, template, s)
+	v.problems.failOnce(s.Name, err)
+	g.unexpanded[s.Name] = template == nil || err != nil
+	for _, entry := range s.Spec.Get("artifactImports").Items() {
+		g.imported[s.Name+"/"+entry.Get("unit").Str()] = true
+	}
+	for _, u := range units {
+		name := s.Name + "/" + u.unit.Name
+		g.units[name] = u.unit
+		g.dependsOn[name] = u.dependsOn
+	}
+}
+
+// checkListedStacks checks the Stacks that an Environment lists, whose file the user named, and passes their Units to Request.Expanded.
+func (v *validation) checkListedStacks(env *resource.Environment) error {
+	if len(env.Stacks) == 0 {
+		return nil
+	}
+	listing, err := authored.List(v.tree, authored.StacksOf(path.Dir(path.Dir(env.File)), env.Name))
+	errs := []error{err}
+	for _, listed := range listing.Stacks {
+		s, err := listed.Decode()
+		if err == nil {
+			err = v.checkNamedStack(env, v.templates.listedTemplate(env.Name, s), s)
+		}
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
 }
 
 // checkStackFile checks a Stack that the user named, and passes its Units to Request.Expanded.
@@ -58,7 +93,12 @@ func (v *validation) checkStackFile(file string, n *document.Node) error {
 	if len(v.request.Environments) == 1 && !strings.HasPrefix(file, v.project.EnvironmentsPath+"/") {
 		environment = v.request.Environments[0]
 	}
-	units, err := v.expand(v.configuration(environment), v.templates.templateOf(environment, s), s)
+	return v.checkNamedStack(v.configuration(environment), v.templates.templateOf(environment, s), s)
+}
+
+// checkNamedStack expands a Stack from a file that the user named, and passes its Units to Request.Expanded.
+func (v *validation) checkNamedStack(env *resource.Environment, template *stack.Template, s *resource.AuthoredRoot) error {
+	units, err := v.expand(env, template, s)
 	if v.request.Expanded != nil {
 		for _, u := range units {
 			v.request.Expanded(s.Name+"/"+u.unit.Name, u.node)

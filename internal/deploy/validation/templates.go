@@ -99,6 +99,15 @@ func (c *templateChecker) templateOf(environment string, s *resource.AuthoredRoo
 	return c.byFile[file]
 }
 
+// listedTemplate is templateOf for a Stack that its Environment lists. A missing template is then an error.
+func (c *templateChecker) listedTemplate(environment string, s *resource.AuthoredRoot) *stack.Template {
+	if file, err := authored.FindTemplate(c.tree, c.layout.templateDirs(environment), s.Name); file == "" && err == nil {
+		c.problems.fail(authored.MissingTemplate(s.File, s.Spec.Get("template"), c.layout.templatesPath, c.missingTemplateFix(environment, s.Name)))
+		return nil
+	}
+	return c.templateOf(environment, s)
+}
+
 // readTemplate returns the template in a file. It returns nil for an external template, and for an invalid one, which checkDirectory
 // reports.
 func (c *templateChecker) readTemplate(file string) *stack.Template {

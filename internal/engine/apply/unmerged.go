@@ -93,11 +93,11 @@ func contentsOf(s *environment.Scope, in *builder.Documents, sources sourceenv.R
 // usualFiles returns the paths that the document of a Unit, or of its Stack, has in the environment's own directories, sorted.
 func usualFiles(s *environment.Scope, unit string) []string {
 	root, env := s.Project.EnvironmentsPath, s.Environment
-	stem := path.Join(authored.UnitsOf(root, env), unit)
-	if stack := resource.StackOf(unit); stack != "" {
-		stem = path.Join(authored.StacksOf(root, env), stack)
+	files := resource.Representations(path.Join(authored.UnitsOf(root, env), unit))
+	if stack := resource.StackOf(unit); stack != "" { // the Environment may have listed it
+		files = append(resource.Representations(path.Join(authored.StacksOf(root, env), stack)), s.Configuration.File)
 	}
-	return slices.Sorted(slices.Values(resource.Representations(stem)))
+	return slices.Sorted(slices.Values(files))
 }
 
 // UnmergedNotes returns the warnings for the commits that a branch lacks. lacking lists them by Unit, with "" for none. Units with the same
@@ -131,5 +131,5 @@ func DeclaringFiles(in *builder.Documents, env *resource.Environment, unit strin
 	} else {
 		return nil
 	}
-	return slices.Sorted(slices.Values(append(files, env.File)))
+	return slices.Compact(slices.Sorted(slices.Values(append(files, env.File))))
 }

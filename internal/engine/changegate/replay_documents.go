@@ -165,9 +165,14 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 	}
 	var out []string
 	for _, st := range in.Stacks {
-		if changes(resource.StacksPath, st.Name) {
-			out = append(out, st.File)
+		if !changes(resource.StacksPath, st.Name) {
+			continue
 		}
+		if st.IsListed() { // only the directory selects it, together with all other Stacks
+			out = []string{authored.StacksOf(s.Project.EnvironmentsPath, s.Environment)}
+			break
+		}
+		out = append(out, st.File)
 	}
 	given := map[string]bool{}
 	for _, dir := range authored.TemplatesOf(s.Project.EnvironmentsPath, s.Environment, s.Project.StackTemplatesPath) {

@@ -171,7 +171,7 @@ func (p *prediction) results(next preview) (units []report.UnitResult, err error
 
 // effectOn returns the effect of a preview on a Unit, if it has one. acts has the preview's actions by Unit, with a teardown first.
 func (p *prediction) effectOn(next preview, u report.UnitResult, acts map[string][]report.PlannedAction) (report.Effect, bool) {
-	e := report.Effect{Unit: u.Unit, Document: u.Document, SourceDir: u.SourceDir}
+	e := report.Effect{Unit: u.Unit, Document: u.Document, DocumentLine: u.DocumentLine, SourceDir: u.SourceDir}
 	own, state := acts[u.Unit], next.next.State
 	d, _ := next.built.Decision(u.Unit)
 	lacksDocument := state.Unit(u.Unit) == nil || state.Blocks[u.Unit] != ""

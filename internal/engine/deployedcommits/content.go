@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
@@ -97,26 +98,28 @@ func (r *reader) documentsOf(ctx context.Context, s *sourceenv.EnvironmentState,
 	if declared == nil {
 		return nil, err
 	}
-	document := func(file, commit string) content {
+	inFile := func(file, commit string) content {
 		return content{Content: r.sources.Documents(commit, []string{file}), name: file}
 	}
-	settings := document(declared.Environment.File, commit)
+	settings := inFile(declared.Environment.File, commit)
 	settings.concerns = func(ctx context.Context, c gitstate.LogEntry) (bool, error) { return r.changesValues(ctx, c, unit) }
 	contents := []content{settings}
 	if d := declared.Unit(unit); d != nil {
-		return append(contents, document(d.File, commit)), nil
+		return append(contents, inFile(d.File, commit)), nil
 	}
 	stack := declared.Stack(resource.StackOf(unit))
 	if stack == nil {
 		return nil, nil
 	}
-	contents = append(contents, document(stack.File, commit))
+	if !stack.IsListed() {
+		contents = append(contents, inFile(stack.File, commit))
+	}
 	template := declared.Template(stack.TemplateName())
 	if template == nil {
 		return contents, nil
 	}
 	proven, err := r.provenText(ctx, s, unit)
-	return append(contents, document(template.File, cmp.Or(proven, commit))), err
+	return append(contents, inFile(template.File, cmp.Or(proven, commit))), err
 }
 
 // documentsCommit returns the source commit from which a Unit has its documents, or "".
@@ -139,7 +142,7 @@ func (r *reader) provenText(ctx context.Context, s *sourceenv.EnvironmentState, 
 	return r.tracer.AppliedFrom(ctx, source, unit)
 }
 
-// changesValues reports whether a commit changes the values that a Unit can read from the Environment.
+// changesValues reports whether a commit changes the values that a Unit can read from the Environment, or its Stack by listing it there.
 func (r *reader) changesValues(ctx context.Context, c gitstate.LogEntry, unit string) (bool, error) {
 	before, err := r.versionAt(ctx, c.Parent)
 	if before == nil {
@@ -149,7 +152,9 @@ func (r *reader) changesValues(ctx context.Context, c gitstate.LogEntry, unit st
 	if after == nil {
 		return false, err
 	}
-	return builder.ReadsChangedEnvironment(unit, before, after), nil
+	was, is := before.Stack(resource.StackOf(unit)), after.Stack(resource.StackOf(unit))
+	changesListed := is != nil && is.IsListed() && (was == nil || !document.Equal(was.Spec, is.Spec))
+	return changesListed || builder.ReadsChangedEnvironment(unit, before, after), nil
 }
 
 // versionAt returns the environment's documents at a source commit, or nil if they are invalid there.

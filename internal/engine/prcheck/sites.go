@@ -78,7 +78,10 @@ func markEdited(results []report.UnitResult, base, head source.Tree) {
 		case !r.Is(report.Planned, report.Waiting), r.Unrelated():
 		case slices.Contains(edits(r.Position.File), r.Position.Line):
 			r.Edited = true
-		case len(edits(r.Document)) > 0:
+		case slices.Contains(edits(r.Document), r.DocumentLine):
+			r.Position = report.Position{File: r.Document, Line: r.DocumentLine}
+			r.Edited = true
+		case r.DocumentLine == 0 && len(edits(r.Document)) > 0: // other lines of an Environment are not about a Stack that it lists
 			r.Position = report.Position{File: r.Document, Line: edits(r.Document)[0]}
 			r.Edited = true
 		}

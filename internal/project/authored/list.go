@@ -32,10 +32,12 @@ func Stem(name string) (string, bool) {
 	return "", false
 }
 
-// A Listing holds the files at or below a path.
+// A Listing holds the documents and other files at or below a path.
 type Listing struct {
 	// Documents are the files, in the order in which they are read: by the components of their paths.
 	Documents []string
+	// Stacks are those that the Environment lists, if the path is its directory for Stacks.
+	Stacks []ListedStack
 	// Skipped are the other files, except hidden ones and Markdown.
 	Skipped []string
 }
@@ -44,8 +46,21 @@ type Listing struct {
 var ErrNoDocument = errors.New("is not a document: its name must end in .yaml, .yml or .json")
 
 // List finds the documents at or below a path, following links. It joins the errors for broken links, names that are not UTF-8
-// and nested repositories. A missing path is fs.ErrNotExist.
+// and nested repositories. A missing path is fs.ErrNotExist, unless an Environment lists Stacks for it.
 func List(t *Tree, at string) (Listing, error) {
+	stacks, stacksErr := listedStacks(t, at)
+	listing, err := listFiles(t, at)
+	if len(stacks) == 0 && stacksErr == nil {
+		return listing, err
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	listing.Stacks = stacks
+	return listing, errors.Join(err, stacksErr, checkUnwritten(stacks, listing.Documents))
+}
+
+func listFiles(t *Tree, at string) (Listing, error) {
 	info, err := t.Stat(at)
 	if err != nil {
 		return Listing{}, err

@@ -11,7 +11,8 @@ import (
 )
 
 // Read reads the documents of a Selection in parallel. in is standard input. It decodes each document and passes it to admit, with
-// its display path and its bytes, and returns the results in file order. Errors are joined in the same order.
+// its display path and its bytes, and returns the results in file order. Errors are joined in the same order. A listed Stack has the
+// path of its Environment, and no bytes.
 //
 // ownOnly reports that the selection names nothing but the environment's own Unit and Stack directories. They may be empty or
 // missing.
@@ -37,11 +38,7 @@ func read[T any](f selected, in io.Reader, admit func(file string, n *document.N
 	if f.path == stdin {
 		return readStream(in, admit)
 	}
-	data, err := f.tree.ReadFile(f.path)
-	if err != nil {
-		return nil, f.placed(err)
-	}
-	n, err := document.DecodeAuthored(f.shown, data)
+	n, data, err := f.decode()
 	if err != nil {
 		return nil, err
 	}
@@ -50,6 +47,19 @@ func read[T any](f selected, in io.Reader, admit func(file string, n *document.N
 		return nil, err
 	}
 	return []T{one}, nil
+}
+
+// decode returns the document of a file or of a listed Stack, and the bytes of the former.
+func (f selected) decode() (*document.Node, []byte, error) {
+	if f.listed != nil {
+		return f.listed.Node, nil, nil
+	}
+	data, err := f.tree.ReadFile(f.path)
+	if err != nil {
+		return nil, nil, f.placed(err)
+	}
+	n, err := document.DecodeAuthored(f.shown, data)
+	return n, data, err
 }
 
 func readStream[T any](in io.Reader, admit func(file string, n *document.Node, data []byte) (T, error)) ([]T, error) {

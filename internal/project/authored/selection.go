@@ -45,6 +45,8 @@ type selected struct {
 	shown string // the display path, relative to the repository if possible
 	tree  *Tree
 	path  string // in the tree; "-" is standard input
+	// listed is set for a Stack that an Environment lists. The paths are then those of the Environment.
+	listed *ListedStack
 }
 
 // placed returns an error from reading the file with the file's display path in it.
@@ -211,6 +213,9 @@ func (s *selector) list(at selected) ([]selected, error) {
 		}
 		out = append(out, selected{shown: shown, tree: at.tree, path: file})
 	}
+	for _, stack := range listing.Stacks {
+		out = append(out, selected{shown: stack.File, tree: at.tree, path: stack.File, listed: &stack})
+	}
 	return out, nil
 }
 
@@ -237,7 +242,7 @@ func relocated(err error, shown string) error {
 // HasDocuments reports whether an environment has Units or Stacks. Unreadable ones count, and are reported when they are read.
 func HasDocuments(tree *Tree, environmentsPath, environment string) bool {
 	return slices.ContainsFunc(Collections(environmentsPath, environment), func(dir string) bool {
-		files, err := Documents(tree, dir)
-		return err != nil || len(files) > 0
+		places, err := Places(tree, dir)
+		return err != nil || len(places) > 0
 	})
 }

@@ -51,11 +51,11 @@ func (c Context) Record() (*document.Node, error) {
 	return record.With("digest", document.NewString(resource.ProjectionContextDigest(record))), nil
 }
 
-// SameExceptPolicy reports whether two contexts are equal apart from the Environment's spec.policy and the formatting of its file.
-// It is false if neither has a policy.
-func (c Context) SameExceptPolicy(other Context) bool {
+// ExpandsLike reports whether two contexts are equal apart from the Environment's spec.policy and spec.stacks, which no expansion reads,
+// and the formatting of its file. It is false if neither has one of those fields, as in the Python implementation.
+func (c Context) ExpandsLike(other Context) bool {
 	var rest [2]*document.Node
-	hasPolicy := false
+	hasUnread := false
 	for i, side := range []Context{c, other} {
 		record, err := side.Record()
 		if err != nil {
@@ -63,13 +63,14 @@ func (c Context) SameExceptPolicy(other Context) bool {
 		}
 		environment := record.Get("environmentDocument")
 		spec := environment.Get("spec")
-		hasPolicy = hasPolicy || spec.Has("policy")
-		rest[i] = record.Without("digest").Without("environmentBytes").With("environmentDocument", environment.With("spec", spec.Without("policy")))
+		hasUnread = hasUnread || spec.Has("policy") || spec.Has("stacks")
+		read := environment.With("spec", spec.Without("policy").Without("stacks"))
+		rest[i] = record.Without("digest").Without("environmentBytes").With("environmentDocument", read)
 	}
 	parameters := func(record *document.Node) *document.Node {
 		return record.Path("environmentDocument", "spec", "parameters")
 	}
-	return hasPolicy && document.Equal(rest[0], rest[1]) && sameSpellings(parameters(rest[0]), parameters(rest[1]))
+	return hasUnread && document.Equal(rest[0], rest[1]) && sameSpellings(parameters(rest[0]), parameters(rest[1]))
 }
 
 // ContextPath returns the path of a record on the desired branch.

@@ -87,10 +87,10 @@ func TestAnotherSpellingIsAnotherContext(t *testing.T) {
 			EnvironmentBytes: []byte("spec: {policy: {destroy: " + policy + "}, parameters: {v: " + version + "}}")}
 	}
 	stored := context("approve", "1.10")
-	if !context("allow", "1.10").SameExceptPolicy(stored) {
+	if !context("allow", "1.10").ExpandsLike(stored) {
 		t.Error("want the same context after a change of policy")
 	}
-	if context("approve", "1.1").SameExceptPolicy(stored) {
+	if context("approve", "1.1").ExpandsLike(stored) {
 		t.Error("want another context after 1.10 became 1.1")
 	}
 }

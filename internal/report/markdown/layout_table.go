@@ -3,6 +3,7 @@ package markdown
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -51,11 +52,20 @@ func (l layout) unitTable(rows []report.UnitResult, columns ...column) section {
 	return t
 }
 
+// documentURL returns the address of a Unit's document, or of the line that lists its Stack. It is "" if there is none.
+func (l layout) documentURL(u report.UnitResult) string {
+	address := l.blob(cmp.Or(u.Document, u.Position.File))
+	if address == "" || u.DocumentLine == 0 {
+		return address
+	}
+	return address + "#L" + strconv.Itoa(u.DocumentLine)
+}
+
 // unitCell names a Unit and its directory in a table with a number of rows, and links to the Unit's document.
 func (l layout) unitCell(u report.UnitResult, rows int) string {
 	name := cellCode(shorten(u.Unit, 300))
 	if rows <= min(linkedRows, l.Limit/linkedRowSize) {
-		name = link(name, l.blob(cmp.Or(u.Document, u.Position.File)))
+		name = link(name, l.documentURL(u))
 	}
 	if u.SourceDir != "" && u.SourceDir != "." {
 		name += " " + cellCode(shorten(u.SourceDir, 300))

@@ -66,7 +66,7 @@ func rollbackEffects(p report.RollbackPreview, converge *report.Effects) (effect
 		case e.Action.Destroys() || e.Action == report.EffectFail:
 			effects[i] = e
 		default:
-			effects[i].Action, effects[i].Document = e.Action, e.Document
+			effects[i].Action, effects[i].Document, effects[i].DocumentLine = e.Action, e.Document, e.DocumentLine
 		}
 	}
 	return effects

@@ -56,7 +56,7 @@ func (plan StagePlan) page(o Options) page {
 func (plan StagePlan) withoutLinks() StagePlan {
 	plan.Effects = slices.Clone(plan.Effects)
 	for i := range plan.Effects {
-		plan.Effects[i].Document = ""
+		plan.Effects[i].Document, plan.Effects[i].DocumentLine = "", 0
 	}
 	return plan
 }
@@ -105,7 +105,8 @@ func (l layout) effectTable(effects []report.Effect, warnings map[string]string,
 // resultsOf converts effects into the results of a plan, which a layout can rank, link and warn about.
 func resultsOf(effects []report.Effect) (units []report.UnitResult) {
 	for _, e := range effects {
-		u := report.UnitResult{Unit: e.Unit, Outcome: report.Planned, Reason: e.Reason, Document: e.Document, SourceDir: e.SourceDir, Release: e.Release,
+		u := report.UnitResult{Unit: e.Unit, Outcome: report.Planned, Reason: e.Reason, Document: e.Document, DocumentLine: e.DocumentLine,
+			SourceDir: e.SourceDir, Release: e.Release,
 			Forecast: &report.Forecast{Teardown: e.Action.Destroys(), Retention: e.Retention, Remade: e.Recreated}}
 		if e.Action == report.EffectFail {
 			units = append(units, u.WithErrorText(e.Reason.String()))

@@ -17,11 +17,16 @@ type StackInput struct {
 	File, Name string
 	// Spec is the authored spec with defaults.
 	Spec *document.Node
+	// Line is that of the Stack's name if File is the Environment that lists it, and otherwise 0.
+	Line int
 	// Canonical is set if the Stack was given in desired form.
 	Canonical bool
 	// Context, if set, is the projection context to use for this Stack instead of that of the request.
 	Context *document.Node
 }
+
+// IsListed reports whether the Stack is a name in an Environment's spec.stacks.
+func (s StackInput) IsListed() bool { return s.Line > 0 }
 
 // TemplateName returns the name of the Stack's template.
 func (s StackInput) TemplateName() string { return s.Spec.Get("template").Str() }

@@ -48,7 +48,7 @@ func (u AuthoredUnit) QualifiedName() string {
 	return u.Stack.Name + "/" + u.Name
 }
 
-// DeclaredIn returns the file of the direct Unit, or of its Stack.
+// DeclaredIn returns the file of the direct Unit, or that which has or lists its Stack.
 func (u AuthoredUnit) DeclaredIn() string {
 	if u.Stack == nil {
 		return u.File
@@ -59,7 +59,7 @@ func (u AuthoredUnit) DeclaredIn() string {
 // Read returns the Units and Stacks of an environment.
 func (r AuthoredReader) Read(env *resource.Environment) Authored {
 	units, unitErr := authored.Decode(r.Tree, authored.UnitsOf(r.Project.EnvironmentsPath, env.Name), resource.DecodeAuthoredUnit)
-	stacks, stackErr := authored.Decode(r.Tree, authored.StacksOf(r.Project.EnvironmentsPath, env.Name), authored.DecodeStack)
+	stacks, stackErr := authored.DecodeStacks(r.Tree, authored.StacksOf(r.Project.EnvironmentsPath, env.Name))
 	a := Authored{Stacks: stacks, Unexpanded: map[string]error{}, Invalid: cmp.Or(unitErr, stackErr)}
 	for _, u := range units {
 		a.Units = append(a.Units, AuthoredUnit{AuthoredUnit: u})
