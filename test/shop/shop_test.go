@@ -177,7 +177,7 @@ func (s *shop) shipHotfix() {
 
 func (s *shop) rotatePassword() {
 	old := s.live.password("dev")
-	s.replace("deployment/environments/dev/stacks/shop.yaml", "password-version: 1", "password-version: 2")
+	s.replace("deployment/environments/dev/environment.yaml", "password-version: 1", "password-version: 2")
 	s.push("Rotate the password")
 	s.job(0, s.review(), "CLEAN: 8/8")
 	if out, err := s.live.psql("shop_dev", old, "shop_dev", "SELECT 1"); err == nil || !strings.Contains(out, "authentication failed") {
@@ -220,9 +220,10 @@ func (s *shop) repairDrift() {
 }
 
 func (s *shop) tearDown() {
-	for _, dir := range []string{"production/stacks", "dev/stacks", "shared/units"} {
+	for _, dir := range []string{"production/stacks", "shared/units"} {
 		check(s.t, os.RemoveAll(filepath.Join(s.clone, "deployment/environments", dir)))
 	}
+	s.replace("deployment/environments/dev/environment.yaml", "stacks: [shop]", "stacks: []")
 	s.replace("deployment/environments/production/environment.yaml", "destroy: approve", "destroy: allow")
 	for _, name := range []string{"production", "shared"} {
 		s.replace("deployment/environments/"+name+"/environment.yaml", "    reviewedPlan: deletions\n", "")

@@ -2,7 +2,10 @@ apiVersion: gitopsctr.io/v1
 kind: Environment
 metadata: {name: dev}
 spec:
-  parameters: {domain: dev.example.com}
+  stacks: [shop]
+  parameters:
+    domain: dev.example.com
+    password-version: 1 # raise it to rotate the password
   policy:
     reviewedPlan: require # deploy only what the pull request's plan showed
     equalInputs: carry
