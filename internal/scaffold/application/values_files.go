@@ -1,7 +1,9 @@
 package application
 
 import (
+	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -75,13 +77,30 @@ func (r *Repository) valuesCandidates(dir string, isWanted func(valuesFile) bool
 		// A file in another directory that sets none of the chart's values is probably for a published chart.
 		isUnrelated := !inside && path.Dir(f.path) != path.Dir(dir) && !f.namesChart
 		isForeign := isUnrelated && declared == 0 && total > 0
-		f.certain = f.own && isValues && !isForeign
+		isBeside := path.Dir(f.path) == path.Dir(dir)
+		f.certain = (f.own || (isBeside && r.needsValuesOf(dir, f.path))) && isValues && !isForeign
 		if isValues || (!f.distant && inEnvironmentsDir) {
 			files = append(files, f)
 		}
 	}
 	return files
 }
+
+// needsValuesOf reports whether the chart in dir has no defaults, and its templates read a value that a file sets. Several such charts
+// may share the file.
+func (r *Repository) needsValuesOf(dir, file string) bool {
+	if len(r.defaultsOf(dir)) > 0 {
+		return false
+	}
+	values := r.mappingAt(file)
+	return slices.ContainsFunc(r.dataFiles[path.Join(dir, "templates")], func(template string) bool {
+		text, _ := fs.ReadFile(r.tree, template) // an unreadable template reads nothing
+		return slices.ContainsFunc(captures(valuesKey, string(text)), func(key string) bool { return has(values, key) })
+	})
+}
+
+// valuesKey captures the top-level key of a value that a template reads.
+var valuesKey = regexp.MustCompile(`\.Values\.(\w+)`)
 
 // countDeclared counts the top-level keys of a file that the chart in dir has a default for, and all of them.
 func (r *Repository) countDeclared(dir, file string) (declared, total int) {
