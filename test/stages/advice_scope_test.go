@@ -21,7 +21,8 @@ func TestAdviceKeepsTheRequest(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
 	rollBack := func(c *company, target string) { c.approveAll(c.rollBack(target, "orders"), noFault) }
-	for name, layout := range map[string]serviceLayout{"Stacks": stackServices, "direct Units": directServices} {
+	for name, layout := range map[string]serviceLayout{"Stacks": stackServices, "direct Units": directServices,
+		"listed Stacks": stackServices.listed()} {
 		start := newCompany(t, layout)
 		for _, row := range []struct {
 			name, target string

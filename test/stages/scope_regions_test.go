@@ -14,11 +14,11 @@ import (
 func TestReleasesThatStopHalfway(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
-	layouts := []serviceLayout{stackServices.withSharedRoots(), directServices.withSharedRoots()}
+	layouts := []serviceLayout{stackServices.withSharedRoots(), directServices.withSharedRoots(), stackServices.listed().withSharedRoots()}
 	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 1, 1, 8)); seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
-			c := newCompany(t, layouts[seed%2]).fork(t, seed)
+			c := newCompany(t, layouts[seed%uint64(len(layouts))]).fork(t, seed)
 			c.rollBackFirstRegion()
 			c.changeSettingAfter(cancellation)
 			c.changeSettingAfter(failure)

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
@@ -14,15 +15,19 @@ import (
 )
 
 // TestJobsDeployOnlyTheirRequest checks invariant 26 of docs/spec/invariants.md. Teams share a stage of two regions and make random moves,
-// and a ledger of their requests judges every job. The services are direct Units for odd seeds, and Stacks for even ones.
+// and a ledger of their requests judges every job. The seed chooses between Stack documents, listed Stacks and direct Units.
 func TestJobsDeployOnlyTheirRequest(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
-	starts := []*company{newCompany(t, stackServices.withSharedRoots()), newCompany(t, directServices.withSharedRoots())}
-	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 1, 1, 16)); seed++ {
+	var starts []func() *company
+	for _, layout := range []serviceLayout{stackServices, directServices, stackServices.listed()} {
+		starts = append(starts, sync.OnceValue(func() *company { return newCompany(t, layout.withSharedRoots()) }))
+	}
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, hosttest.Sized[uint64](t, 1, 2, 18)); seed++ {
+		start := starts[seed%uint64(len(starts))]()
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
-			c := starts[seed%2].fork(t, seed)
+			c := start.fork(t, seed)
 			for range cmp.Or(*rounds, 12) {
 				c.move()
 			}
@@ -50,6 +55,8 @@ type serviceLayout struct {
 	units     map[string][]string
 	// varFiles are the steps that let the shops of ENV name its var file.
 	varFiles string
+	// finish are the steps that follow when all environments have their documents.
+	finish string
 	// includesDatabase is set if a request for a shop covers the database.
 	includesDatabase bool
 	// settings are the first contents of the var files, if the shops have any.
@@ -71,6 +78,17 @@ var (
 		units: map[string][]string{"db": {"db"}, "orders": {"orders/api", "orders/web"}, "billing": {"billing/api", "billing/web"}, "legacy": {"legacy"}},
 	}
 )
+
+// listed returns the layout of Stacks with a template for each shop, which the Environments list. In us, orders keeps a document.
+func (l serviceLayout) listed() serviceLayout {
+	for _, shop := range shops {
+		l.finish += strings.ReplaceAll(`; copy template deployment/stack-templates/SHOP.yaml; set deployment/stack-templates/SHOP.yaml metadata.name SHOP
+			remove dev/SHOP eu/SHOP`, "SHOP", shop)
+	}
+	l.finish += `; remove template us/billing; set us/orders spec.template orders
+		set dev spec.stacks [orders, billing]; set eu spec.stacks [orders, billing]; set us spec.stacks [billing]`
+	return l
+}
 
 // sharedModule is the module that both shops call in a layout withSharedRoots.
 const sharedModule = "shared"
@@ -115,7 +133,7 @@ func newCompany(t *testing.T, layout serviceLayout) *company {
 			set ENV spec.policy {promote: proven}; `+layout.documents, "ENV", region))
 	}
 	const ship = "; deploy dev; promote -e eu --converge --yes; promote -e us --converge --yes"
-	c.Do("remove prod; " + strings.ReplaceAll(layout.documents, "ENV", source) + ship + "; mark v1 HEAD")
+	c.Do("remove prod; " + strings.ReplaceAll(layout.documents, "ENV", source) + layout.finish + ship + "; mark v1 HEAD")
 	c.Do("release orders v2; release billing v2" + ship + "; mark v2 HEAD")
 	return c
 }
