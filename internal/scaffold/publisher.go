@@ -32,6 +32,12 @@ func Repository() string {
 	return repository
 }
 
+// manualURL returns the address of a page of the manual, given as a path below docs.
+func manualURL(page string) string {
+	repository, ref := Publisher("HEAD")
+	return "https://github.com/" + repository + "/blob/" + ref + "/docs/" + page
+}
+
 // schemaURL returns the address from which editors load the schema of an authored document. Stored documents name the schemas of
 // the Python implementation instead, which lack the added kinds and fields.
 func schemaURL(gvk resource.GVK, profile resource.Profile) string {

@@ -199,7 +199,7 @@ func TestPromotionDoesNotReviewItsOwnAdoption(t *testing.T) {
 	unit := "deployment/environments/prod/units/shop.yaml"
 	text, err := os.ReadFile(filepath.Join(r.dir, unit))
 	check(t, err)
-	r.write(unit, regexp.MustCompile(`(?m)^  values:.*`).ReplaceAllString(string(text), "  values: {host: corrected}"))
+	r.write(unit, string(text)+"  values: {host: corrected}\n")
 	r.push()
 	r.contains(r.run(1, "converge", "-e", "prod", "--yes"), "it differs from what runs")
 	r.contains(host(), "live")

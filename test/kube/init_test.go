@@ -4,6 +4,7 @@ import (
 	"io"
 	"log"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -35,9 +36,15 @@ func TestOverlaysFromInit(t *testing.T) {
 	r.run(0, "init", "--promote-from", "prod=dev", "--environments", "jobs:dev,prod",
 		"--registry", host+"/team", "--kube-context", "admin", "--namespace", r.namespace+"-{environment}")
 	r.lacks(r.run(0, "init"), "FOUND")
-	// This suite has no Docker engine, so dev copies an image instead of building one.
-	r.write(unitFile("web-image"), "apiVersion: unit.gitopsctr.io/v1\nkind: OciImages\nmetadata: {name: web-image}\nspec: {copy: '"+
-		host+"/built@"+digest+"', publish: {targets: {main: {type: registry, repository: '"+host+"/dev'}}}}\n")
+	// This suite has no Docker engine, so the Stacks copy an image instead of building one.
+	for environment, image := range map[string]string{
+		"dev":  "copy: '" + host + "/built@" + digest + "', publish: {targets: {main: {repository: '" + host + "/dev'}}}",
+		"prod": "copy: {fromPromotion: {artifact: containers, pointer: /images/main/uri}}",
+	} {
+		r.run(0, "create", "stack", "jobs", "-e", environment, "--template", "jobs")
+		r.write("deployment/environments/"+environment+"/stacks/jobs.yaml", "apiVersion: gitopsctr.io/v1\nkind: Stack\nmetadata: {name: jobs}\n"+
+			"spec: {template: jobs, overrides: {image: {source: null, build: null, "+image+"}}}\n")
+	}
 	r.push()
 
 	live := func(environment, name string) string {
@@ -55,9 +62,9 @@ func TestOverlaysFromInit(t *testing.T) {
 		r.contains(live("prod", name), host+"/team/web-image@"+digest)
 	}
 
-	r.drop("shop")
+	check(t, os.Remove(filepath.Join(r.dir, "deployment/environments/dev/stacks/jobs.yaml")))
 	r.push()
-	r.contains(r.run(0, "delete", "unit", "shop", "-e", "dev", "--yes"), "the next converge destroys its resources")
+	r.run(0, "delete", "stack", "jobs", "-e", "dev", "--yes")
 	r.run(0, "converge", "-e", "dev", "--yes")
 	r.lacks(live("dev", "web"), digest)
 }

@@ -37,6 +37,9 @@ that root. A Terragrunt unit keeps running through Terragrunt.
 To get Units for Dockerfiles, Helm charts, Kustomize overlays and manifests too,
 pass --registry, --kube-context and --namespace. Without these flags, init
 prints that command, and --verbose prints a create unit command for each Unit.
+An image with its chart or manifests becomes one StackTemplate if several
+environments have it, and each Environment lists it in spec.stacks. A project
+whose applications are direct Units gets direct Units.
 
 Resources that already exist
 If the repository has CI or Atlantis configuration, init assumes that its roots
@@ -50,7 +53,8 @@ When init needs an answer
 If init cannot work out a root's state or var files, it skips the root and
 prints a LOOK AT line that names a flag. --verbose lists every such root. Run
 init again with that flag. The new run replaces the documents of the last one,
-as long as you have not edited or committed them. It overwrites nothing else.
+as long as you have not edited or committed them. In other documents, it only
+adds names to spec.stacks.
 
 You can repeat these flags. To limit a value to some roots, prefix it with ROOT:
 or ROOT@ENVIRONMENT:, where ROOT is a directory or a pattern. The narrower

@@ -24,7 +24,7 @@ func (op *Operation) surveyEnvironments(ctx context.Context, proposal adopt.Prop
 	}
 	for _, in := range op.Validator.Inventories(ctx) {
 		env := application.Environment{Sources: provenSources(in.Environment), ReviewsAdoption: in.Environment.Policy.ReviewsAdoption(),
-			Units: map[string]*resource.AuthoredUnit{}}
+			Listed: in.Environment.Stacks, Units: map[string]*resource.AuthoredUnit{}}
 		maps.Copy(env.Units, in.Units)
 		byName[in.Environment.Name] = env
 	}

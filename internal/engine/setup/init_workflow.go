@@ -50,7 +50,7 @@ func (op *Operation) addWorkflow(ctx context.Context, result *InitResult, r Init
 		result.Files = append(result.Files, file)
 		return nil
 	}
-	w, err := op.newWorkflow(r.Workflow, withProposed(op.workflowEnvironments(ctx), result.Files, sources))
+	w, err := op.newWorkflow(r.Workflow, withProposed(op.workflowEnvironments(ctx), result.withMembers(), sources))
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func adviseUpdate(result *InitResult, w workflowfile.Workflow, file string, exis
 	isOutdated := err != nil || !bytes.Equal(updated, existing) // create workflow reports the error
 	advice := ""
 	switch {
-	case slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }):
+	case slices.ContainsFunc(result.Files, WrittenFile.isNewEnvironment):
 		advice = "add the new environments to this workflow with gitopsctr create workflow --force"
 	case isOutdated && slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept }):
 		advice = "update this workflow for the new Units with gitopsctr create workflow --force"

@@ -20,6 +20,8 @@ const (
 	noteSameWorkload = "gets no Unit, because the other source has the same workload. To use it instead, delete that one's Units and pass --exclude for it"
 	noteSameImage    = "gets no Unit, because it seems to be another way to deploy the same image. To use it instead, " +
 		"delete the other's Units and pass --exclude for it. To use both, pass --environments ROOT:NAMES"
+	// noteCopyStack takes the name of a Stack.
+	noteCopyStack = "gets no Unit, because other environments deploy the application through the Stack %s. Copy its document to this environment"
 	// noteDependency takes a chart.
 	noteDependency = "is installed as a dependency of %[1]s. For a release of its own, pass --exclude %[1]s or --environments ROOT:NAMES"
 )
@@ -67,7 +69,8 @@ const (
 	noteNoWorkloadIn = "has no workload for %s, so it gets no Unit there"
 	// noteSharedObject takes an object and the other source.
 	noteSharedObject = "declares %s, as %s does, but only one Unit can own an object. Move it to one of them"
-	// noteKept and noteOtherKind take a flag, and the latter also a kind.
+	// noteKept, noteStackKept and noteOtherKind take a flag, and the last also a kind.
 	noteKept      = "--%s does not apply, because the Unit exists and differs. Edit it, or delete its file and run init again"
+	noteStackKept = "--%s does not apply, because the Unit exists and differs. Edit its template, or the parameters of its environment"
 	noteOtherKind = "--%s does not apply to a Unit of the kind %s"
 )

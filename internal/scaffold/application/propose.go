@@ -51,7 +51,9 @@ type proposer struct {
 	existing map[string]existingUnits
 	// unitOf maps the directory of each source to the name of its Units, which a promotion needs to be the same in all environments.
 	unitOf map[string]string
-	drafts []*draft
+	// stackUnitOf has, for the name under which a Unit is drafted, the Unit of a listed Stack that other environments have in its place.
+	stackUnitOf map[string]string
+	drafts      []*draft
 	// draftOf finds a draft by its document.
 	draftOf map[*resource.AuthoredUnit]*draft
 	// slots are those of all sources, by environment.
@@ -62,7 +64,7 @@ type proposer struct {
 }
 
 func newProposer(s Survey) *proposer {
-	p := &proposer{Survey: s, environments: inReleaseOrder(s.Environments), taken: unitNames{}, unitOf: map[string]string{},
+	p := &proposer{Survey: s, environments: inReleaseOrder(s.Environments), taken: unitNames{}, unitOf: map[string]string{}, stackUnitOf: map[string]string{},
 		existing: map[string]existingUnits{}, draftOf: map[*resource.AuthoredUnit]*draft{},
 		slots: map[string][]*slot{}, suggested: map[string]bool{}}
 	for _, e := range p.environments {
@@ -112,8 +114,8 @@ func (p *proposer) withoutEnvironments() (proposal Proposal) {
 	return proposal
 }
 
-// findSources lists the images and sources that need Units, and names those. It leaves out the ones that a Stack deploys in any
-// environment, because a team then adds a Stack for the next.
+// findSources lists the images and sources that need Units, and names those. It leaves out the ones that only Stack documents
+// deploy, because a team then adds such a document for the next environment.
 func (p *proposer) findSources() {
 	for _, file := range filter(p.Repository.dockerfiles, p.Repository.includesFile) {
 		unit := p.inAnyEnvironment(func(units existingUnits) string { return units.builders[file] })
@@ -123,18 +125,23 @@ func (p *proposer) findSources() {
 			continue
 		}
 		name := imageName(file, p.Project)
-		if unit == "" {
-			unit = p.taken.add(name + imageSuffix)
+		if stackUnit := unit; unit == "" || p.isListed(unit) {
+			if unit = p.taken.add(name + imageSuffix); stackUnit != "" {
+				p.stackUnitOf[unit] = stackUnit
+			}
 		}
 		if resource.StackOf(unit) == "" {
 			p.images = append(p.images, image{dockerfile: file, name: name, unit: unit})
 		}
 	}
-	for _, s := range p.finder().sources() {
+	all := p.finder().sources()
+	stackUnits := map[string]string{} // by directory
+	for _, s := range all {
+		stackUnit := p.stackUnitFor(s, all)
 		unit := p.inAnyEnvironment(func(units existingUnits) string { return units.deployerOf(s) })
 		isOtherEnvironment := s.environment != "" && !slices.Contains(p.names, s.environment)
 		switch isWanted := unit != "" || p.isAssigned(s.dir); {
-		case resource.StackOf(unit) != "":
+		case resource.StackOf(unit) != "" && !p.isListed(unit):
 		case !isWanted && p.names.setAside(s.dir) != "":
 			p.notes.Add(p.names.setAside(s.dir), s.dir)
 		case !isWanted && s.form == chartForm && p.Repository.belongsToHelmfile(s.dir):
@@ -143,13 +150,21 @@ func (p *proposer) findSources() {
 			p.notes.Add(fmt.Sprintf(noteDependency, s.partOf), s.dir)
 		case !isWanted && isOtherEnvironment:
 			p.notes.Add(noteOtherEnvironment, s.dir)
-		default:
+		case stackUnit == "":
 			p.sources = append(p.sources, s)
 			p.unitOf[s.dir] = unit
+		case p.isListed(stackUnit):
+			p.sources = append(p.sources, s)
+			stackUnits[s.dir] = stackUnit
+		default:
+			p.notes.Add(fmt.Sprintf(noteCopyStack, resource.StackOf(stackUnit)), s.dir)
 		}
 	}
 	p.sourcesByName = groupBy(p.sources, func(s source) string { return s.name })
 	p.nameUnits()
+	for dir, stackUnit := range stackUnits {
+		p.stackUnitOf[p.unitOf[dir]] = stackUnit
+	}
 }
 
 // inAnyEnvironment returns the first name that find returns, or "".
@@ -184,7 +199,9 @@ func (p *proposer) runsIn(s source, e Environment) bool {
 func (p *proposer) imagesOf(e Environment) (images []image) {
 	for _, i := range p.images {
 		i.unit = cmp.Or(p.existing[e.Name].builders[i.dockerfile], i.unit)
-		if existing := e.Units[i.unit]; firstTarget(existing) != "" || (existing == nil && p.runsIn(source{dir: path.Dir(i.dockerfile)}, e)) {
+		existing := e.Units[i.unit]
+		isNew := existing == nil && p.runsIn(source{dir: path.Dir(i.dockerfile)}, e) && !p.hasStackOf(e, i.unit)
+		if isNew || firstTarget(existing) != "" {
 			images = append(images, i)
 		}
 	}
@@ -194,7 +211,7 @@ func (p *proposer) imagesOf(e Environment) (images []image) {
 func (p *proposer) draftImages(e Environment) error {
 	for _, i := range p.imagesOf(e) {
 		if existing := e.Units[i.unit]; existing != nil {
-			p.compareExisting(e, existing, path.Dir(i.dockerfile))
+			p.compareExisting(e, i.unit, path.Dir(i.dockerfile))
 			continue
 		}
 		d := &draft{place: i.dockerfile, sourcePath: i.dockerfile}
@@ -214,7 +231,10 @@ func (p *proposer) draftSources(e Environment) error {
 	slots := groupBy(p.slots[e.Name], func(s *slot) source { return s.source })
 	for _, s := range sources {
 		if unit := p.existing[e.Name].deployerOf(s); unit != "" {
-			p.compareExisting(e, e.Units[unit], s.dir)
+			p.compareExisting(e, unit, s.dir)
+			continue
+		}
+		if p.hasStackOf(e, p.unitOf[s.dir]) {
 			continue
 		}
 		if s.form == plainForm {
@@ -291,13 +311,19 @@ func (p *proposer) proposal() (proposal Proposal) {
 			proposal.Skipped++
 		case d.overlap == redundant:
 		case d.isPending():
-			proposal.Pending = append(proposal.Pending, Pending{Source: d.place, Command: d.command()})
+			pending := Pending{Source: d.place}
+			if p.stackUnitOf[d.Name] == "" {
+				pending.Command = d.command()
+			}
+			proposal.Pending = append(proposal.Pending, pending)
 			missing = append(missing, d.missing()...)
+		case p.awaitsSibling(d):
 		default:
 			proposal.Units = append(proposal.Units, d.Unit)
 			p.countGuard(&proposal, d)
 		}
 	}
+	proposal.Stacks = append(p.existingStacks(), p.newStacks()...)
 	proposal.Missing = distinctFlags(missing)
 	proposal.Notes = p.notes.Distinct()
 	return proposal

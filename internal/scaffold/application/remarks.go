@@ -90,7 +90,11 @@ func (p *proposer) installedReleases() map[string]bool {
 }
 
 // compareExisting notes the answers that contradict an existing Unit, which init does not overwrite. dir is the Unit's source.
-func (p *proposer) compareExisting(e Environment, u *resource.AuthoredUnit, dir string) {
+func (p *proposer) compareExisting(e Environment, name, dir string) {
+	u, note := e.Units[name], noteKept
+	if resource.StackOf(name) != "" {
+		note = noteStackKept
+	}
 	for _, flag := range flagsByKind[u.Kind] {
 		wanted, _ := p.Answers.value(flag, dir, e.Name) // an invalid answer matters only for a new Unit
 		if flag == namespaceFlag && u.Kind == manifestsKind {
@@ -99,7 +103,7 @@ func (p *proposer) compareExisting(e Environment, u *resource.AuthoredUnit, dir 
 			}
 		}
 		if existing := settingOf(u, flag); wanted != "" && existing != "" && existing != wanted {
-			p.notes.Add(fmt.Sprintf(noteKept, flag.Name), e.Name+"/"+u.Name)
+			p.notes.Add(fmt.Sprintf(note, flag.Name), e.Name+"/"+name)
 		}
 	}
 }

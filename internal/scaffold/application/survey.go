@@ -22,6 +22,8 @@ type Survey struct {
 	Answers      Answers
 	// Assignments are the values of --environments. Those with a ROOT limit a source to some environments.
 	Assignments []string
+	// StackNames are the names that a new template cannot have.
+	StackNames []string
 	// Automated reports that the repository has or had CI for other programs.
 	Automated bool
 	// KubernetesJob reports that a CI configuration seems to deploy to Kubernetes.
@@ -39,6 +41,8 @@ type Environment struct {
 	Units map[string]*resource.AuthoredUnit
 	// Sources are the environments whose promotions it deploys, and which come before it.
 	Sources []string
+	// Listed are the names in its spec.stacks.
+	Listed []string
 	// Shared reports that it serves the other environments, and so runs only the sources that name it.
 	Shared bool
 	// ReviewsAdoption reports that its policy checks a first deployment without a mark.
@@ -49,6 +53,8 @@ type Environment struct {
 type Proposal struct {
 	// Units are complete, and none of them exists yet.
 	Units []scaffold.Unit
+	// Stacks say which of them belong to a template. The others are direct Units.
+	Stacks []Stack
 	// Pending are the Units that lack an answer, with each producer before its consumers. Missing lists the flags that they need.
 	Pending []Pending
 	Missing []*Flag
@@ -66,7 +72,7 @@ type Proposal struct {
 type Pending struct {
 	// Source is its Dockerfile or directory.
 	Source string
-	// Command writes the Unit with placeholders. It is "" while there is no environment.
+	// Command writes the Unit with placeholders. It is "" while there is no environment, and for the Unit of a template.
 	Command string
 }
 

@@ -54,7 +54,7 @@ func TestListedStacks(t *testing.T) {
 			Given:     "set prod spec.stacks [orders]; push",
 			LeavesOut: "promote -e prod --converge --yes",
 			Says:      "prod",
-			Then:      "live prod/billing/api v1; status -e prod; prints delete stack billing",
+			Then:      "live prod/billing/api v1; status -e prod; prints delete stack --environment prod --name billing",
 			Allows:    "delete stack billing -e prod --yes; omits still defines; converge -e prod --yes; live prod/billing/api none",
 		}, {
 			Name:     "the directory of Stacks selects the listed ones",
@@ -105,12 +105,12 @@ func TestListedStacks(t *testing.T) {
 			Name:     "behind a change gate",
 			Given:    "gate dev; set dev spec.stacks [orders, billing, mail]; push",
 			Succeeds: "apply -e dev --authored --partition all",
-			Then:     "accept dev; converge -e dev --yes --unit mail/api; live dev/mail/api v1",
+			Then:     "accept dev; files desired/dev; stdout stacks/mail.yaml",
 		}, {
 			Name: "a hotfix",
 			Given: `tag running; release orders v2; set dev spec.stacks [orders, billing, mail]; deploy dev
-				checkout fix running; release billing fixed; finish`,
-			Succeeds: "promote -e prod --hotfix fix --converge --yes",
+				checkout fix running; release billing fixed; finish; ! promote -e prod --hotfix fix --converge --yes`,
+			Succeeds: "promote -e prod --hotfix fix --converge --yes --approve ${code}",
 			Then:     "live prod/billing/api fixed; live prod/orders/api v1",
 		}},
 	}.Run(t)
