@@ -80,16 +80,18 @@ func withoutFalseMark(spec *document.Node) *document.Node {
 
 // parameters returns the values that the members have where the template has a parameter.
 func (f Fitter) parameters(env *resource.Environment, members []Member) *document.Node {
-	found := map[string]*document.Node{}
+	found, isOverridden := map[string]*document.Node{}, map[string]bool{}
 	names := strings.NewReplacer(environmentExpression, env.Name, "${{ stack }}", f.Template.Name)
 	for _, m := range members {
 		spec := f.Template.UnitTemplates.Path(m.Name, "spec")
 		for _, pointer := range spec.Find(func(n *document.Node) bool { return oneParameter.MatchString(n.Str()) }) {
 			pattern, _ := spec.At(pointer) // it was just found
 			value, _ := m.Spec.At(pointer) // nil if the member lacks the field
-			if name, value := match(names.Replace(pattern.Text), value); value != nil && found[name] == nil {
+			name, value := match(names.Replace(pattern.Text), value)
+			if found[name] == nil {
 				found[name] = value
 			}
+			isOverridden[name] = isOverridden[name] || strings.HasPrefix(pointer, "/"+valuesFilesField+"/")
 		}
 	}
 	parameters := document.NewMap()
@@ -100,7 +102,8 @@ func (f Fitter) parameters(env *resource.Environment, members []Member) *documen
 			given = p.Get("default")
 		}
 		value := found[name]
-		if value == nil && given == nil && f.Repository == nil { // the environment overrides or omits the field that uses it
+		// A parameter needs a value even if the environment overrides or omits the field that uses it. A new template has no other such parameters.
+		if isUnused := f.Repository == nil || isOverridden[name]; value == nil && given == nil && isUnused {
 			value = document.NewString("")
 		}
 		if value != nil && (given == nil || !document.Equal(given, value)) {
@@ -144,15 +147,14 @@ func (f Fitter) forEnvironment(expanded, member *document.Node) *document.Node {
 		expanded = expanded.With(existingField, mark)
 	}
 	// The template may have a file for all environments, and name another one that this environment lacks.
-	const valuesFiles = "valuesFiles"
-	files := slices.DeleteFunc(expanded.Get(valuesFiles).Strs(), func(file string) bool {
-		_, err := fs.Stat(f.Repository, path.Join(expanded.Path("source", "path").Str(), file))
-		return err != nil
+	files := slices.DeleteFunc(expanded.Get(valuesFilesField).Strs(), func(file string) bool {
+		info, err := fs.Stat(f.Repository, path.Join(expanded.Path("source", "path").Str(), file))
+		return err != nil || info.IsDir()
 	})
-	if files = lists.AppendNew(files, member.Get(valuesFiles).Strs()...); len(files) > 0 {
-		return expanded.With(valuesFiles, document.NewStrings(files))
+	if files = lists.AppendNew(files, member.Get(valuesFilesField).Strs()...); len(files) > 0 {
+		return expanded.With(valuesFilesField, document.NewStrings(files))
 	}
-	return expanded.Without(valuesFiles)
+	return expanded.Without(valuesFilesField)
 }
 
 // withImageFields returns an expanded spec that passes its images in the fields which a member uses for them. Those depend on the values

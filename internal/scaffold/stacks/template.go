@@ -27,6 +27,7 @@ type Member struct {
 const (
 	environmentExpression = "${{ environment }}"
 	existingField         = "existing"
+	valuesFilesField      = "valuesFiles"
 )
 
 // sharedNames names the parameters that applications have in common, by field. All others start with the name of their template.

@@ -108,7 +108,8 @@ func TestListedStacks(t *testing.T) {
 			Then:     "accept dev; files desired/dev; stdout stacks/mail.yaml",
 		}, {
 			Name: "a hotfix",
-			Given: `tag running; release orders v2; set dev spec.stacks [orders, billing, mail]; deploy dev
+			Given: `set ` + templates + `billing.yaml spec.unitTemplates.web.spec.source.path modules/mail; ship
+				tag running; release orders v2; set dev spec.stacks [orders, billing, mail]; deploy dev
 				checkout fix running; release billing fixed; finish; ! promote -e prod --hotfix fix --converge --yes`,
 			Succeeds: "promote -e prod --hotfix fix --converge --yes --approve ${code}",
 			Then:     "live prod/billing/api fixed; live prod/orders/api v1",

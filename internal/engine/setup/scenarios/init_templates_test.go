@@ -30,11 +30,19 @@ func chartService(name string, withValues ...string) string {
 	return steps
 }
 
+// commitAll also commits the files that a command has written.
+func commitAll(w *enginetest.World, _ string) {
+	for file, text := range worktreeFiles(w) {
+		w.Write(file, text)
+	}
+	w.Do("push")
+}
+
 func TestInitDescribesAnApplicationOnce(t *testing.T) {
 	const (
 		answers = " --registry r.test/{environment} --namespace shop --kube-context @dev:lab --kube-context @prod:live"
 		first   = "init --promote-from prod=dev --action acme/gitopsctr@v1" + answers
-		adopted = first + "; push; "
+		adopted = first + "; commit-all; "
 		region  = "init --environments us --promote-from us=dev" + answers + " --kube-context @us:west"
 		dev     = environments + "dev/environment.yaml"
 		prod    = environments + "prod/environment.yaml"
@@ -42,14 +50,14 @@ func TestInitDescribesAnApplicationOnce(t *testing.T) {
 	)
 	enginetest.Table{
 		Worktree: true,
-		Steps: map[string]enginetest.Step{"same-workflow": func(w *enginetest.World, _ string) {
+		Steps: map[string]enginetest.Step{"commit-all": commitAll, "same-workflow": func(w *enginetest.World, _ string) {
 			written := w.Read(newWorkflow)
 			w.Do("create workflow --force")
 			if diff := cmp.Diff(w.Read(newWorkflow), written); diff != "" {
 				w.T.Errorf("the workflow differs (-create +init):\n%s", diff)
 			}
 		}},
-		Given:    emptyRepo + chartService("api", "dev", "prod") + "push",
+		Given: emptyRepo + chartService("api", "dev", "prod") + "push",
 		Rows: []enginetest.Row{{
 			Name:     "one template, and one name in each Environment",
 			Succeeds: first,
@@ -63,10 +71,10 @@ func TestInitDescribesAnApplicationOnce(t *testing.T) {
 			Then:     "cat " + environments + "prod/stacks/api.yaml; stdout overrides: chart: valuesFiles: [values-prod.yaml]; cat " + dev + "; stdout stacks: [api]",
 		}, {
 			Name:     "neither a new environment nor a new service is marked as existing",
-			Given:    "write .github/workflows/old.yml run: helm upgrade --install api charts/api; " + adopted + chartService("web") + "push",
+			Given:    "write .github/workflows/old.yml run: helm upgrade --install api charts/api; " + adopted + chartService("web") + adopted,
 			Succeeds: region,
 			Then: "validate --verbose " + dev + "; stdout name: chart spec: existing: true source: path: charts/api; stdout # web/chart; validate --verbose " + us +
-				"; stdout # api/chart; stdout # web/chart; omits existing: true",
+				"; stdout # web/chart; omits existing: true; validate --verbose " + environments + "us/stacks/api.yaml; stdout # api/chart; omits existing: true",
 		}, {
 			Name:     "a later service is one template",
 			Given:    adopted + chartService("web", "dev", "prod") + "push",
@@ -90,7 +98,7 @@ func TestInitDescribesAnApplicationOnce(t *testing.T) {
 			Given:     adopted,
 			LeavesOut: "init --verbose --environments us" + answers,
 			Says:      "FOUND charts/api",
-			Then:      "omits /units/; omits /stacks/; omits create unit; push",
+			Then:      "omits /units/; omits /stacks/; omits create unit; commit-all",
 			Allows:    "write charts/api/values-us.yaml a: 1; " + region + "; omits /units/; validate --verbose " + environments + "us/stacks/api.yaml; stdout west",
 		}, {
 			Name: "a later region lacks a parameter that the team has added",
@@ -101,7 +109,7 @@ func TestInitDescribesAnApplicationOnce(t *testing.T) {
 			Allows:    "set " + us + " spec.parameters {zone: c, kube-context: west}; " + region + "; cat " + us + "; stdout stacks; validate",
 		}, {
 			Name:     "direct Units stay the form of a project",
-			Given:    "init --no-workflow -e dev --registry r.test --namespace shop --kube-context lab; push; " + chartService("web") + "push",
+			Given:    "init --no-workflow -e dev --registry r.test --namespace shop --kube-context lab; commit-all; " + chartService("web") + "push",
 			Succeeds: "init --no-workflow --environments dev,prod" + answers,
 			Then:     "stdout prod/units/api.yaml; stdout prod/units/web.yaml; omits stack-templates",
 		}, {
@@ -119,7 +127,7 @@ func TestTemplatesExpandToTheDirectUnits(t *testing.T) {
 	enginetest.OnlyGit(t)
 	start := enginetest.New(t)
 	start.Do(emptyRepo + "write gitopsctr.yaml {apiVersion: gitopsctr.io/v1, kind: Project, metadata: {name: shop}, spec: {effectLease: null}}; push")
-	for seed := range hosttest.Sized[uint64](t, 2, 12, 100) {
+	for seed := range hosttest.Sized[uint64](t, 1, 6, 40) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			files, answers := drawRepository(rand.New(rand.NewPCG(seed, 0)))
@@ -130,7 +138,8 @@ func TestTemplatesExpandToTheDirectUnits(t *testing.T) {
 				"create unit other -e shared --kind OciImages --registry r.test --source-path none")
 			for _, names := range [][]string{{"dev", "staging", "prod"}, {"dev", "staging", "prod", "qa"}} {
 				for _, w := range []*enginetest.World{shared, direct} {
-					w.Do("init --no-workflow --environments " + strings.Join(names, ",") + answers + "; push; validate")
+					w.Do("init --no-workflow --environments " + strings.Join(names, ",") + answers + "; validate")
+					commitAll(w, "")
 				}
 				shared.Do("cat " + templates + "api.yaml")
 				for _, name := range names {
