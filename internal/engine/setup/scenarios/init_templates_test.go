@@ -134,7 +134,8 @@ func TestTemplatesExpandToTheDirectUnits(t *testing.T) {
 			t.Log(files, answers)
 			shared, direct := start.Fork(t), start.Fork(t)
 			shared.Do(files)
-			direct.Do(files + "write " + environments + "shared/environment.yaml {apiVersion: gitopsctr.io/v1, kind: Environment, metadata: {name: shared}, spec: {}}; " +
+			direct.Do(files + "write " + environments + "shared/environment.yaml " +
+				"{apiVersion: gitopsctr.io/v1, kind: Environment, metadata: {name: shared}, spec: {}}; " +
 				"create unit other -e shared --kind OciImages --registry r.test --source-path none")
 			for _, names := range [][]string{{"dev", "staging", "prod"}, {"dev", "staging", "prod", "qa"}} {
 				for _, w := range []*enginetest.World{shared, direct} {
