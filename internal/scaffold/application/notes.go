@@ -11,6 +11,8 @@ const (
 	noteUnreadable     = "cannot be read, so it gets no Unit. Correct it, or pass --exclude ROOT"
 	notePublishedChart = "deploys a chart from outside the repository, which gets no Unit. Keep that step, or write a " + releaseKind +
 		" Unit with its chart, releaseName and values"
+	noteHelmfile = "gets no Unit, because a helmfile defines its releases. Write a " + releaseKind + " Unit for each of them: " +
+		"see docs/guides/helmfile-and-flux.md"
 	// noteSameObjects takes the environments.
 	noteSameObjects = "skipped, because %s would deploy the same objects to one cluster. " +
 		"Separate the environments with --kube-context or, unless the manifests name the namespace, with --namespace, as in 'NAME-{environment}'"
@@ -18,18 +20,21 @@ const (
 	noteSameWorkload = "gets no Unit, because the other source has the same workload. To use it instead, delete that one's Units and pass --exclude for it"
 	noteSameImage    = "gets no Unit, because it seems to be another way to deploy the same image. To use it instead, " +
 		"delete the other's Units and pass --exclude for it. To use both, pass --environments ROOT:NAMES"
+	// noteCopyStack takes the name of a Stack.
+	noteCopyStack = "gets no Unit, because other environments deploy the application through the Stack %s. Copy its document to this environment"
 	// noteDependency takes a chart.
 	noteDependency = "is installed as a dependency of %[1]s. For a release of its own, pass --exclude %[1]s or --environments ROOT:NAMES"
 )
 
 // Reasons why a Unit leaves out a file.
 const (
-	noteFileOfOtherEnvironment = "is named after none of the environments, so it is left out. If it applies, add it to materialize.paths"
-	noteInvalidManifest        = "is left out, because it is a template, a symbolic link or not a valid manifest"
-	noteNoManifest             = "is left out, because it is no manifest or belongs to another tool. If kubectl applies it, add it to materialize.paths"
-	noteControllerFile         = "is left out, because it configures Argo CD or Flux"
-	noteRepeatedObject         = "is left out where another file of the Unit declares the same object. Check materialize.paths"
-	noteUnusedValues           = "looks like a values file, but no Unit uses it. If it applies, add it to valuesFiles, or its environment with --environments"
+	noteFileOfOtherEnvironment   = "is named after none of the environments, so it is left out. If it applies, add it to materialize.paths"
+	noteInvalidManifest          = "is left out, because it is a template, a symbolic link or not a valid manifest"
+	noteNoManifest               = "is left out, because it is no manifest or belongs to another tool. If kubectl applies it, add it to materialize.paths"
+	noteControllerFile           = "is left out, because it configures Argo CD or Flux"
+	noteRepeatedObject           = "is left out where another file of the Unit declares the same object. Check materialize.paths"
+	noteUnusedValues             = "looks like a values file, but no Unit uses it. If it applies, add it to valuesFiles"
+	noteValuesOfOtherEnvironment = noteUnusedValues + ", or its environment with --environments"
 )
 
 // Remarks on Units.
@@ -54,16 +59,18 @@ const (
 	noteGuessedImage = "is assumed to be the image of %s. If it is not, remove its fromArtifact references from the Units"
 	// noteBuildInput takes the input and its remedy.
 	noteBuildInput = "a job seems to build it with the input %s, which the Unit lacks. %s"
-	// noteOtherRepository takes a repository and the Unit that pushes to it.
-	noteOtherRepository = "names another repository than %s, to which its image will be pushed. If that is new, Docker Hub would create it as a public one. " +
-		"To keep the old one, set it in publish.targets of each units/%s.yaml"
+	// noteOtherRepository takes a Dockerfile, and noteNewOnDockerHub or "".
+	noteOtherRepository = "names another repository than the one to which the image of %s will be pushed.%s " +
+		"To keep the old one, set it in publish.targets of the image's Unit"
+	noteNewOnDockerHub = " If that is new, Docker Hub would create it as a public one."
 	// noteNoCounterpart takes the environments.
 	noteNoCounterpart = "has no counterpart in %s, so the application gets no Unit there"
 	// noteNoWorkloadIn takes an environment.
 	noteNoWorkloadIn = "has no workload for %s, so it gets no Unit there"
 	// noteSharedObject takes an object and the other source.
 	noteSharedObject = "declares %s, as %s does, but only one Unit can own an object. Move it to one of them"
-	// noteKept and noteOtherKind take a flag, and the latter also a kind.
+	// noteKept, noteStackKept and noteOtherKind take a flag, and the last also a kind.
 	noteKept      = "--%s does not apply, because the Unit exists and differs. Edit it, or delete its file and run init again"
+	noteStackKept = "--%s does not apply, because the Unit exists and differs. Edit its template, or the parameters of its environment"
 	noteOtherKind = "--%s does not apply to a Unit of the kind %s"
 )

@@ -64,7 +64,11 @@ func (p *proposer) usedValuesFiles() map[string]bool {
 func (p *proposer) remarkOnChart(d *draft, usedValues, installed map[string]bool) {
 	isLeftOut := func(f valuesFile) bool { return !usedValues[f.path] && f.looksUsed(p.names) }
 	for _, f := range p.Repository.valuesCandidates(d.SourcePath, isLeftOut) {
-		p.notes.Add(noteUnusedValues, f.path)
+		if slices.ContainsFunc(p.names, f.mentions) {
+			p.notes.Add(noteUnusedValues, f.path)
+		} else {
+			p.notes.Add(noteValuesOfOtherEnvironment, f.path)
+		}
 	}
 	hasChartName := d.ReleaseName == d.source.name
 	if len(p.JobFiles) > 0 && !d.isPending() && hasChartName && !installed[d.ReleaseName] {
@@ -86,7 +90,11 @@ func (p *proposer) installedReleases() map[string]bool {
 }
 
 // compareExisting notes the answers that contradict an existing Unit, which init does not overwrite. dir is the Unit's source.
-func (p *proposer) compareExisting(e Environment, u *resource.AuthoredUnit, dir string) {
+func (p *proposer) compareExisting(e Environment, name, dir string) {
+	u, note := e.Units[name], noteKept
+	if resource.StackOf(name) != "" {
+		note = noteStackKept
+	}
 	for _, flag := range flagsByKind[u.Kind] {
 		wanted, _ := p.Answers.value(flag, dir, e.Name) // an invalid answer matters only for a new Unit
 		if flag == namespaceFlag && u.Kind == manifestsKind {
@@ -95,7 +103,7 @@ func (p *proposer) compareExisting(e Environment, u *resource.AuthoredUnit, dir 
 			}
 		}
 		if existing := settingOf(u, flag); wanted != "" && existing != "" && existing != wanted {
-			p.notes.Add(fmt.Sprintf(noteKept, flag.Name), e.Name+"/"+u.Name)
+			p.notes.Add(fmt.Sprintf(note, flag.Name), e.Name+"/"+name)
 		}
 	}
 }
