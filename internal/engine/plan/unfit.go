@@ -35,7 +35,7 @@ func (op *Operation) withoutUnfit(ctx context.Context, r Request, view *environm
 	if edited, err := op.editsAny(ctx, r, view, units); edited || err != nil {
 		return a, gitstate.UnlessLost(ctx, err)
 	}
-	source, err := op.Environments.View(ctx, environment.Target{Environment: last.Environment, Revision: view.Target.Revision})
+	source, err := op.Environments.View(ctx, environment.Target{Environment: last.Environment, Revision: view.Revision})
 	if err != nil {
 		return a, gitstate.UnlessLost(ctx, err)
 	}

@@ -55,7 +55,7 @@ func explainExternalReaders(ctx context.Context, environments *environment.Repos
 	}
 	for _, reader := range sorted(readers) {
 		owner, name := resource.SplitExternal(reader)
-		theirs, err := environments.View(ctx, environment.Target{Environment: owner, Revision: view.Target.Revision})
+		theirs, err := environments.View(ctx, environment.Target{Environment: owner, Revision: view.Revision})
 		if err != nil {
 			return warnings, err
 		}
