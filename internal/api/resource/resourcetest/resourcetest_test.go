@@ -49,6 +49,7 @@ func TestCheckTypesFindsEveryDisagreement(t *testing.T) {
 		`/spec/publish/targets/*/cluster: int cannot hold ["string"]`,
 		"/spec/publish/targets/*/repo: not in the schema",
 		"/spec/publish/targets/*/repository: not in the struct",
+		"/spec/testedImage: not in the struct",
 		"/status/result/extra: not in the schema",
 	}
 	if diff := cmp.Diff(want, r.errors); diff != "" {
