@@ -1,6 +1,7 @@
 package gitstate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -17,7 +18,12 @@ type LogEntry struct {
 	Paths  []string
 	// PickedFrom is the commit that a pick was made from, and "" for any other commit.
 	PickedFrom string
+	// Fix is the range of a fix pick, and the zero value for any other commit.
+	Fix Range
 }
+
+// Original returns the commit that the entry repeats if it is either kind of pick, and otherwise its own.
+func (e LogEntry) Original() string { return cmp.Or(e.PickedFrom, e.Fix.Head, e.Revision) }
 
 // Log visits a commit and its first-parent ancestors, newest first, until visit returns false. It omits the root commit. Commits are
 // fetched in growing steps. Entries are cached, because a run reads the same commits for each Unit.
@@ -72,7 +78,7 @@ func (r *logReader) entry(ctx context.Context, id plumbing.Hash) (LogEntry, erro
 		return LogEntry{}, err
 	}
 	entry = LogEntry{Revision: commit.Revision(), Subject: commit.Subject(), Title: commit.Title(), Parent: r.parent.Revision(),
-		PickedFrom: commit.pickedFrom}
+		PickedFrom: commit.pickedFrom, Fix: commit.fix}
 	for _, d := range commit.Since(r.parent) {
 		entry.Paths = append(entry.Paths, d.Path)
 	}

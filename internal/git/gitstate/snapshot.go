@@ -20,8 +20,9 @@ type Snapshot struct {
 	author   string
 	when     time.Time
 	parents  []string
-	// pickedFrom is set for a pick.
+	// pickedFrom is set for a pick, and fix for a fix pick.
 	pickedFrom string
+	fix        Range
 }
 
 var (
@@ -120,7 +121,7 @@ func (o *objects) snapshot(id plumbing.Hash) (*Snapshot, error) {
 func (o *objects) newSnapshot(c *object.Commit, root *tree) *Snapshot {
 	s := &Snapshot{
 		root: root, objects: o, revision: c.Hash.String(), message: c.Message,
-		author: c.Author.Name, when: c.Committer.When, pickedFrom: pickedFrom(c),
+		author: c.Author.Name, when: c.Committer.When, pickedFrom: pickedFrom(c), fix: fixOf(c),
 	}
 	for _, p := range c.ParentHashes {
 		s.parents = append(s.parents, p.String())

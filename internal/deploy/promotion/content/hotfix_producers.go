@@ -33,7 +33,7 @@ func (h *hotfix) dropUnfitProducers(ctx context.Context, names []string) ([]stri
 			named = append(named, name)
 			continue
 		}
-		switch _, err := h.decideParts(ctx, name, h); {
+		switch _, err := h.decideDeclaration(ctx, name); {
 		case err == nil:
 			added = append(added, name)
 		case !h.skipProducer(name, err):

@@ -69,6 +69,16 @@ func (r root) file(v *builder.Version) string {
 	return v.Unit(r.name).File
 }
 
+// files returns the paths of a root's document in those of some versions that have it.
+func (r root) files(versions ...*builder.Version) (paths []string) {
+	for _, v := range versions {
+		if r.spec(v) != nil {
+			paths = append(paths, r.file(v))
+		}
+	}
+	return paths
+}
+
 // former returns the root that the movedFrom of a root names in a version. Its name is "" if there is none.
 func (r root) former(v *builder.Version) root {
 	if s := v.Stack(r.name); r.stack && s != nil {

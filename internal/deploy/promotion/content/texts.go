@@ -141,14 +141,11 @@ func textDigest(stored *observed.Root) string {
 // digestOf returns the content digest that a template document would get in place of stored, which may be nil. It is "" if the
 // document is nil, invalid or has no text of its own.
 func digestOf(t *desired.TemplateInput, stored *observed.Root) string {
-	if t == nil || t.Spec.Has("source") {
+	content := contentOf(t, stored)
+	if content == nil {
 		return ""
 	}
-	content, err := stack.NewTemplate(t.File, t.Name, t.AsWritten(stored).Spec)
-	if err != nil {
-		return ""
-	}
-	return content.ContentDigest()
+	return resource.TemplateContentDigest(content)
 }
 
 // hasText reports whether a desired template, which may be nil, has the text of a valid document.

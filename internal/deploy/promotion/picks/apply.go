@@ -55,6 +55,6 @@ func (e Edit) onto(tip *gitstate.Snapshot) (_ gitstate.PickedFile, applies bool)
 	if e.after.BlobID(e.File) == "" || tip.BlobID(e.File) == "" {
 		return gitstate.PickedFile{}, false
 	}
-	patched, applies := patch(read(tip, e.File), read(e.before, e.File), after)
+	patched, applies := mergeSettings(read(tip, e.File), read(e.before, e.File), after)
 	return gitstate.PickedFile{Path: e.File, Patched: []byte(patched)}, applies
 }

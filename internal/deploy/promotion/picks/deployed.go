@@ -15,6 +15,8 @@ type Deployed struct {
 	fork string
 	// picks has the pick of each edit, by the commit and the file of that edit.
 	picks map[editKey]*gitstate.Snapshot
+	// fixed has the edits that fix picks have repeated.
+	fixed map[editKey]bool
 }
 
 type editKey struct{ commit, file string }
@@ -27,9 +29,12 @@ const longestHotfix = 20
 
 // ReadDeployed reads a commit and its picks. fork is the newest commit in both its history and the branch's.
 func ReadDeployed(ctx context.Context, store *gitstate.Store, revision, fork string) (d Deployed, err error) {
-	d.fork, d.picks = fork, map[editKey]*gitstate.Snapshot{}
+	d.fork, d.picks, d.fixed = fork, map[editKey]*gitstate.Snapshot{}, map[editKey]bool{}
 	others := 0
 	err = store.History.Log(ctx, revision, func(c gitstate.LogEntry) (bool, error) {
+		if !c.Fix.IsZero() {
+			return true, d.addFixed(ctx, store, c)
+		}
 		if c.PickedFrom == "" {
 			others++
 			return others < longestHotfix, nil
@@ -46,6 +51,17 @@ func ReadDeployed(ctx context.Context, store *gitstate.Store, revision, fork str
 	}
 	d.commit, err = store.SourceSnapshot(ctx, revision)
 	return d, err
+}
+
+// addFixed adds the edits of a fix pick. The commits of a range that was never merged may be lost.
+func (d Deployed) addFixed(ctx context.Context, store *gitstate.Store, pick gitstate.LogEntry) error {
+	commits, err := changesSince(ctx, store, pick.Fix.Head, pick.Fix.Since, slices.Sorted(slices.Values(pick.Paths)))
+	for _, commit := range commits {
+		for _, file := range changedIn([]gitstate.LogEntry{commit}, pick.Paths) {
+			d.fixed[editKey{commit.Revision, file}] = true
+		}
+	}
+	return gitstate.UnlessLost(ctx, err)
 }
 
 // HasPicked reports whether a pick has changed a file.
@@ -65,6 +81,9 @@ func (d Deployed) Pending(edits []Edit) (pending []Edit) {
 		ofFile := func(other Edit) bool { return other.File == e.File }
 		if d.picks[e.key()] != nil || d.commit.SameFile(e.after, e.File) {
 			pending = slices.DeleteFunc(pending, ofFile)
+			continue
+		}
+		if d.fixed[e.key()] { // a hotfix leaves out no earlier edit on purpose
 			continue
 		}
 		undone := slices.IndexFunc(pending, func(other Edit) bool { return ofFile(other) && other.before.SameFile(e.after, e.File) })
@@ -105,7 +124,7 @@ func (b Branch) Release(ctx context.Context, edits []Edit, d Deployed, needed []
 		case d.runsWhole(e):
 			e.BelongsTo, e.whole = nil, goesForward || code.BlobID(e.File) == ""
 			taken = append(taken, e)
-		case d.picks[e.key()] != nil || d.hasGained(e, fork):
+		case d.picks[e.key()] != nil || d.fixed[e.key()] || d.hasGained(e, fork):
 			e.BelongsTo = nil
 			taken = append(taken, e)
 		case !e.Waits() && code.SameFile(e.after, e.File):

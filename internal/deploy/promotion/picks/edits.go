@@ -4,7 +4,7 @@
 // resulting commit is a pick; see [gitstate.Committer.Pick]. Picks stay in the private store until a publication needs them.
 //
 // [Branch.Edits] lists the edits, [Deployed] says which of them a Unit runs, and [Branch.Apply] makes the picks. The caller says which files are
-// the Unit's own.
+// the Unit's own. A [Fix] repeats the range of a hotfix in the same way.
 package picks
 
 import (

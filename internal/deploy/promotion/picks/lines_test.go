@@ -49,7 +49,7 @@ func TestPatch(t *testing.T) {
 		{"a new last line of JSON", `{|  "a": 1|}`, `{|  "a": 1,|  "q": 1|}`, `{|  "a": 1,|  "q": 1,|  "b": 1|}`, `{|  "a": 1,|  "b": 1|}`},
 		{"a new line of JSON before an omitted last one", `{|  "a": 1|}`, `{|  "a": 1,|  "q": 1|}`, `{|  "a": 1,|  "b": 1,|  "q": 1|}`, `{|  "a": 1,|  "b": 1|}`},
 	} {
-		got, applies := patch(file(c.current), file(c.before), file(c.after))
+		got, applies := mergeSettings(file(c.current), file(c.before), file(c.after))
 		if !applies {
 			got = file(conflict)
 		}

@@ -1,7 +1,6 @@
 package sourceenv
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -64,7 +63,7 @@ func (r Reader) addWithMerged(ctx context.Context, found *commitList, head strin
 type commitList struct{ names []string }
 
 func (l *commitList) add(c gitstate.LogEntry) {
-	l.names = append(l.names, report.ReleaseName{Revision: cmp.Or(c.PickedFrom, c.Revision), Subject: c.Title}.String())
+	l.names = append(l.names, report.ReleaseName{Revision: c.Original(), Subject: c.Title}.String())
 }
 
 func (l *commitList) full() bool { return len(l.names) > searchedCommits }

@@ -69,13 +69,13 @@ func (r Reader) Unmerged(ctx context.Context, c Content, head string) (string, e
 		return "", err
 	}
 	mainline := cmp.Or(c.mainline, head)
-	if files, err = r.withoutPicked(ctx, files, base, c.Commit, mainline); err != nil || len(files) == 0 {
+	if files, err = r.withoutPicked(ctx, files, base, c.Commit, head, mainline); err != nil || len(files) == 0 {
 		return "", err
 	}
 	if files, err = r.unmergedFiles(ctx, files, base, c.Commit, head); err != nil || len(files) == 0 {
 		return "", err
 	}
-	commits, err := r.commitsWithoutPicked(ctx, files, base, c.Commit, mainline)
+	commits, err := r.commitsWithoutPicked(ctx, files, base, c.Commit, head, mainline)
 	return cmp.Or(commits, report.Abbreviate(c.Commit)), err
 }
 

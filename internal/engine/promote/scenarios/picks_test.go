@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"regexp"
 	"strings"
@@ -10,24 +11,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
-var hotfixStart = regexp.MustCompile(`hotfix +start from commit\s+(\w{40})`)
-
 var copyOfDocuments = regexp.MustCompile(`git checkout (\w+) -- ([\w/]+)`)
 
-// pickSteps adds some steps. "branch-at-pick BRANCH" starts a branch at the commit that status has just shown for a hotfix, and "from-pick
-// BRANCH" does so for app in prod. "vars TEXT" writes the var file of prod.
+// pickSteps adds some steps. "from-pick BRANCH [ENV]" starts a branch at the commit that app runs, by default in prod. "vars TEXT" writes
+// the var file of prod.
 // "copy-documents" does what the printed git checkout does, which must name main.
 func pickSteps() map[string]enginetest.Step {
 	steps := adviceSteps()
 	steps["vars"] = enginetest.Macro("write modules/app/prod.tfvars $1")
-	steps["from-pick"] = enginetest.Macro("status -e prod --service app; branch-at-pick $1")
-	steps["branch-at-pick"] = func(w *enginetest.World, branch string) {
-		match := hotfixStart.FindStringSubmatch(w.Output())
-		if match == nil {
-			w.Check(errors.New("status shows no commit for a hotfix"))
-			return
-		}
-		w.Remote.SetBranch(branch, match[1])
+	steps["from-pick"] = func(w *enginetest.World, arguments string) {
+		branch, environment, _ := strings.Cut(arguments, " ")
+		w.Do("get unit app -o jsonpath=.spec.source.revision -e " + cmp.Or(environment, "prod"))
+		w.Remote.SetBranch(branch, strings.TrimSpace(w.Stdout))
 		w.Do("checkout " + branch)
 	}
 	steps["copy-documents"] = func(w *enginetest.World, _ string) {
@@ -211,7 +206,7 @@ func TestReleaseWhileTheBranchIsAhead(t *testing.T) {
 				promote -e eu --settings --converge --yes; live eu/app v1 linked=v1 shared=v2 zone=f`,
 		}, {
 			Name:    "a hotfix of a new environment needs its documents, which are newer than its code",
-			Given:   addEU + "; promote -e eu --converge --yes; status -e eu --service app; branch-at-pick fix; zone eu/app h; finish",
+			Given:   addEU + "; promote -e eu --converge --yes; from-pick fix eu; zone eu/app h; finish",
 			Refuses: "promote -e eu --hotfix fix --converge --yes",
 			Says:    "has no documents of eu",
 			Allows: "! promote -e eu --hotfix fix --yes; checkout fix; copy-documents; finish; promote -e eu --hotfix fix --converge --yes; " +
