@@ -1,7 +1,6 @@
 package deployedcommits
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -88,7 +87,7 @@ func (r *reader) between(ctx context.Context, base string, c content) ([]string,
 			counts, err = c.concerns(ctx, entry)
 		}
 		if counts {
-			commits = append(commits, cmp.Or(entry.PickedFrom, entry.Revision))
+			commits = append(commits, entry.Original())
 		}
 		later = append(later, entry)
 		return len(later) < r.limit, err
