@@ -77,7 +77,7 @@ func (j Job) stageIndex() int { return j.Stages.IndexOfJob(j.Environment, j.ID) 
 
 // bindingStages returns the environments that limit a run of a form in an environment of the stage with the index own.
 func (j Job) bindingStages(f dispatch.Run, own int, environment string) []string {
-	if !f.FollowsStages() && f.Get(dispatch.Approve) == "" { // it bypasses the earlier stages on purpose
+	if approves := len(f.Codes()) > 0 || f.KeepsResources(); !f.FollowsStages() && !approves { // it bypasses the earlier stages on purpose
 		return nil
 	}
 	return j.Stages.Before(own, environment)

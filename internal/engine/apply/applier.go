@@ -197,6 +197,9 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 	if err := a.purpose.record(ctx, view, candidate); err != nil {
 		return nil, err
 	}
+	if err := a.recordHotfix(ctx, view, candidate); err != nil {
+		return nil, err
+	}
 	if err := a.recordApproval(view, candidate); err != nil {
 		return nil, err
 	}

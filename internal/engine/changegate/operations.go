@@ -64,7 +64,8 @@ func (r *replay) promotion(ctx context.Context) (string, error) {
 // promotesHead reports whether a promotion without `promote: proven` reproduces the candidate. The record does not
 // say which documents the promotion was given, so the likely selections are tried.
 func (r *replay) promotesHead(ctx context.Context, recorded *resource.Promotion) (bool, error) {
-	scope, purpose, err := r.op.Promote.Recorded(ctx, r.scope.Environment, recorded)
+	isHotfix := origin.RecordsAt(r.head).HotfixesID() != r.view.Promotions().HotfixesID()
+	scope, purpose, err := r.op.Promote.Recorded(ctx, r.scope.Environment, recorded, isHotfix)
 	if err != nil {
 		return false, r.recordFailure(ctx, "promote", err)
 	}

@@ -18,6 +18,7 @@ import (
 func (b treeBuilder) restorePromoted() error {
 	// Keep the present promotion's reviewed plan. Restoring the target's plan would let it approve a second deployment.
 	b.tree.replace(b.states.head, promotionrecord.PlanPath)
+	b.tree.replace(b.states.head, promotionrecord.HotfixesPath) // a later rollback may return to any of them
 	record, err := origin.RecordsAt(b.states.head).Promoted()
 	if record == nil {
 		return err

@@ -107,3 +107,22 @@ func (s Set) LastPromotion() (*resource.Promotion, error) {
 	}
 	return resource.DecodePromotion(file, data)
 }
+
+// Hotfixes returns the hotfixes that were promoted without promote: proven.
+func (r Records) Hotfixes() (promotionrecord.Hotfixes, error) {
+	if r.HotfixesID() == "" {
+		return nil, nil
+	}
+	data, err := r.desired.ReadFile(promotionrecord.HotfixesPath)
+	if err != nil {
+		return nil, err
+	}
+	hotfixes, err := promotionrecord.DecodeHotfixes(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s at desired revision %.12s: %w", promotionrecord.HotfixesPath, r.desired.Revision(), err)
+	}
+	return hotfixes, nil
+}
+
+// HotfixesID identifies the result of Hotfixes without decoding it.
+func (r Records) HotfixesID() string { return r.desired.BlobID(promotionrecord.HotfixesPath) }

@@ -29,6 +29,20 @@ func TestUnmergedHotfixIsKept(t *testing.T) {
 			Name: "a rewritten fix needs the option once", Given: "write modules/db/other.txt fixed; " + next, Refuses: promote, Says: "--allow-older-source",
 			Allows: promote + " --allow-older-source; prints DROPS this removes commits from db; release db v3; deploy dev; " + promote + "; live prod/db v3",
 		}, {
+			Name: "the printed command drops it", Given: next, Refuses: promote, Says: "to drop them, or if they were merged in another form: gitopsctr promote",
+			Allows: "run-printed promote --yes; live prod/db v2",
+		}, {
+			Name: "a hotfix of another service that dev has run", Given: "release app urgent; deploy dev", Refuses: promote + " --hotfix main", Says: refused,
+			Allows: "merge-commit fix; " + promote + " --hotfix main; live prod/app urgent input=v1",
+		}, {
+			Name:     "release branches after its merge lose only their version",
+			Given:    fix + "; commit Squashed; push; checkout one main; release db one; deploy dev; " + promote + "; checkout two main; release db two; deploy dev",
+			Succeeds: promote, Says: "DROPS this removes commits from db", Then: "live prod/db two",
+		}, {
+			Name:    "a rollback returns to it",
+			Given:   "mark fixed desired/prod; " + next + "; " + promote + " --allow-older-source; rollback -e prod --to ${fixed} --reason worse --converge --yes",
+			Refuses: promote + " --lift-hold", Says: refused, Allows: "merge-commit fix; deploy dev; " + promote + " --lift-hold; live prod/db v2",
+		}, {
 			Name: "a second hotfix that lacks the first", Given: "checkout second v1; release db urgent; finish Second",
 			Refuses: promote + " --hotfix second", Says: refused,
 			Allows: "checkout second; " + fix + "; finish Both; " + promote + " --hotfix second; live prod/db urgent",
@@ -38,6 +52,10 @@ func TestUnmergedHotfixIsKept(t *testing.T) {
 		}, {
 			Name: "a proposal", Given: "gate prod; " + next, Refuses: "promote -e prod", Says: refused,
 			Allows: "promote -e prod --allow-older-source; accept prod",
+		}, {
+			Name:    "the proposal of another hotfix is recorded too",
+			Given:   "merge-commit fix; gate prod; checkout second main; release app urgent; finish Second; promote -e prod --hotfix second; accept prod; release app v2; deploy dev",
+			Refuses: "promote -e prod", Says: `"Second"`, Allows: "promote -e prod --allow-older-source; accept prod",
 		}, {
 			Name: "a plan only warns", Given: next, Succeeds: "promote -e prod --plan", Prints: refused,
 			Then: "plan -e prod; prints " + refused,
