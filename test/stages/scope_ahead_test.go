@@ -70,7 +70,7 @@ func (c *company) workWhileAhead(turns int) {
 		if !c.chance(4) {
 			c.approveAll(c.promoteSettings(anyOf(c, "eu", "eu", "eu", regionStage), u.shop), anyOf(c, noFault, noFault, noFault, noFault, c.anyFault()))
 		}
-		anyOf(c, func() {}, func() {}, u.releaseTested, u.releaseTested, u.releaseHead, u.hotfix, u.rollBackAndLift)()
+		anyOf(c, func() {}, func() {}, u.releaseTested, u.releaseTested, u.releaseHead, u.hotfix, u.shipEdit, u.rollBackAndLift)()
 	}
 }
 

@@ -55,6 +55,18 @@ func (l *Ledger) Hotfix(environment, service string, zone Number) Request {
 	return l.planned(environment, Request{versions: map[string]Version{service: v}})
 }
 
+// RangeOfLastEdit asks for the last merged edit of a service's settings, and for nothing before it.
+func (l *Ledger) RangeOfLastEdit(environment, service string) Request {
+	e := l.at(environment, service)
+	last, v := e.edits[len(e.edits)-1], e.version
+	if v.Settings[last.line] != last.from {
+		r := l.planned(environment, Request{versions: map[string]Version{service: v}, mustFail: true})
+		return r.with(obstacle{service: service, reason: "has another value than the one that the range replaces", forbids: true})
+	}
+	v.Settings[last.line] = last.to
+	return l.planned(environment, Request{versions: map[string]Version{service: v}})
+}
+
 // Settings asks for the merged settings of a service, with the code that it runs.
 func (l *Ledger) Settings(environment, service string) Request {
 	e := l.at(environment, service)
