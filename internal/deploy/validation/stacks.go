@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -70,7 +69,7 @@ func (v *validation) checkListedStacks(env *resource.Environment) error {
 	if len(env.Stacks) == 0 {
 		return nil
 	}
-	listing, err := authored.List(v.tree, authored.StacksOf(path.Dir(path.Dir(env.File)), env.Name))
+	listing, err := authored.List(v.tree, authored.StacksBeside(env.File))
 	errs := []error{err}
 	for _, listed := range listing.Stacks {
 		s, err := listed.Decode()

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -75,7 +76,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 		approval := &records.Approval{SourceRevision: a.Documents().Revision, ObservedRevision: view.Observed.Revision(),
 			Partition: a.Builder.Request.Partition, Levels: levelsOf(a.Documents(), c)}
 		if len(a.Builder.Request.Files) > 0 {
-			approval.Files = slices.Sorted(slices.Values(a.Documents().Files()))
+			approval.Files = approvedPaths(a.Documents())
 		}
 		data, err := approval.Encode()
 		if err != nil {
@@ -86,6 +87,18 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 		c.Remove(resource.ApprovalPath)
 	}
 	return nil
+}
+
+// approvedPaths returns the sorted paths that select the documents again. Only their directory selects listed Stacks.
+func approvedPaths(in *builder.Documents) []string {
+	paths := in.Files()
+	for _, s := range in.Stacks {
+		if i := slices.Index(paths, s.File); s.IsListed() && i >= 0 {
+			paths[i] = authored.StacksBeside(s.File)
+		}
+	}
+	slices.Sort(paths)
+	return paths
 }
 
 // mayStartChain reports whether one merge may approve all levels of the change. The documents must come from a commit, and must

@@ -19,7 +19,7 @@ import (
 const maxChoices = 20
 
 // A documentIndex has the files of all Units, Stacks and StackTemplates in a source commit. A candidate does not record the paths that
-// its run was given with --file, and a file need not be named like its document.
+// its run was given with --file, and a file need not be named like its document. A listed Stack has the path of its directory.
 type documentIndex struct {
 	files map[observed.RootKey][]string
 	// environments is the directory of all environments, and environment is the name of the candidate's.
@@ -121,18 +121,21 @@ func (x documentIndex) withNeighbours(files []string) []string {
 	return slices.DeleteFunc(all, func(file string) bool { return !isBelow(file, dirs...) })
 }
 
-// directoriesOf returns the directories of some files, sorted.
-func directoriesOf(files []string) (dirs []string) {
-	for _, file := range files {
-		dirs = append(dirs, path.Dir(file))
+// directoriesOf returns the directories of some files, sorted. A directory stands for itself.
+func directoriesOf(paths []string) (dirs []string) {
+	for _, at := range paths {
+		if authored.IsDocument(at) {
+			at = path.Dir(at)
+		}
+		dirs = append(dirs, at)
 	}
 	slices.Sort(dirs)
 	return slices.Compact(dirs)
 }
 
-// isBelow reports whether a file is in or below one of the directories.
+// isBelow reports whether a path is one of the directories, or is below one.
 func isBelow(file string, dirs ...string) bool {
-	return slices.ContainsFunc(dirs, func(dir string) bool { return dir == "." || strings.HasPrefix(file, dir+"/") })
+	return slices.ContainsFunc(dirs, func(dir string) bool { return dir == "." || strings.HasPrefix(file+"/", dir+"/") })
 }
 
 // sharedElements counts the leading elements that two paths have in common.

@@ -168,11 +168,11 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 		if !changes(resource.StacksPath, st.Name) {
 			continue
 		}
-		if st.IsListed() { // only the directory selects it, together with all other Stacks
-			out = []string{authored.StacksOf(s.Project.EnvironmentsPath, s.Environment)}
-			break
+		if st.IsListed() {
+			out = append(out, authored.StacksBeside(st.File))
+		} else {
+			out = append(out, st.File)
 		}
-		out = append(out, st.File)
 	}
 	given := map[string]bool{}
 	for _, dir := range authored.TemplatesOf(s.Project.EnvironmentsPath, s.Environment, s.Project.StackTemplatesPath) {

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -24,6 +25,12 @@ func (r *replay) buildsFromFiles(ctx context.Context, s *environment.Scope, revi
 	index := documentIndex{environments: s.Project.EnvironmentsPath, environment: s.Environment}
 	if index.files, err = r.keys.filesOf(commit); err != nil {
 		return false, err
+	}
+	stacks := authored.StacksOf(s.Project.EnvironmentsPath, s.Environment)
+	listing, _ := authored.List(authored.Follow(commit), stacks) // buildsFromOwn has recorded the error
+	for _, listed := range listing.Stacks {
+		key := observed.StackKey(listed.Name)
+		index.files[key] = append(index.files[key], stacks)
 	}
 	after, err := r.proposedState()
 	if err != nil {
@@ -112,9 +119,12 @@ func fileLists(s *environment.Scope, index documentIndex, files []string, partit
 	return nil
 }
 
-// absolute returns paths of the repository as the file arguments of a request.
+// absolute returns paths of the repository as the file arguments of a request. A directory, which is given for its listed Stacks,
+// replaces the files in it.
 func (op *Operation) absolute(files []string) (paths []string) {
-	for _, file := range files {
+	dirs := lists.Unique(slices.DeleteFunc(slices.Clone(files), authored.IsDocument))
+	others := slices.DeleteFunc(slices.Clone(files), func(file string) bool { return isBelow(file, dirs...) })
+	for _, file := range append(others, dirs...) {
 		paths = append(paths, filepath.Join(op.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
 	}
 	return paths

@@ -18,6 +18,9 @@ type ListedStack struct {
 	Node *document.Node
 }
 
+// StacksBeside returns the directory that has the Stacks which the file of an Environment lists.
+func StacksBeside(file string) string { return path.Join(path.Dir(file), stacksDirectory) }
+
 // listedStacks returns the Stacks that an Environment lists, if dir is its directory for Stacks. After an error they are unknown, which
 // must not be read as their removal.
 func listedStacks(t *Tree, dir string) ([]ListedStack, error) {

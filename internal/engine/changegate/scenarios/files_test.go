@@ -134,3 +134,31 @@ func TestEventNamesTheCandidate(t *testing.T) {
 		}},
 	}.Run(t)
 }
+
+// Only their directory selects the Stacks that an Environment lists, and it also selects the Stack documents.
+func TestCandidateOfListedStacks(t *testing.T) {
+	const (
+		stacks = " -e dev --source-revision HEAD --yes -f deployment/environments/dev/stacks -f deployment/stack-templates"
+		other  = " -f teams/cache.yaml"
+	)
+	enginetest.Table{
+		Steps: candidateSteps,
+		Given: `stack dev/jobs; stack dev/service; remove dev/service; set dev spec.stacks [service]
+			unit dev/cache; copy dev/cache teams/cache.yaml; remove dev/cache; gate dev`,
+		Rows: []enginetest.Row{{
+			Name:     "a partition with another file",
+			Succeeds: "apply" + stacks + other + " --partition all",
+			Then:     "accept dev; files desired/dev; stdout stacks/service.yaml",
+		}, {
+			Name:    "an edit of a listed Stack's Unit",
+			Given:   "apply" + stacks + other + "; edit; var units/service/api.yaml size huge; amend",
+			Refuses: checkDev,
+			Says:    "units/service/api.yaml",
+			Allows:  "verify dev",
+		}, {
+			Name:     "one approval for all levels",
+			Succeeds: "converge" + stacks + " --gate-covers chain",
+			Then:     "accept dev; converge" + stacks + " --gate-covers chain; live dev/service/web v1 input=v1; live dev/jobs/web v1 input=v1",
+		}},
+	}.Run(t)
+}
