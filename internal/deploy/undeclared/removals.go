@@ -68,7 +68,7 @@ func (r *Set) Deletion(ctx context.Context, unit string) *remedy.Remedy {
 // origins returns the source commits that a Unit may have been applied from. The desired commit that wrote it records one, except behind
 // a change gate. But new values rewrite a consumer without its document, so the commit of its files counts too.
 func (r *Set) origins(ctx context.Context, u *observed.Unit) (revisions []string) {
-	if recorded := r.recordedSource(ctx, u); recorded != "" {
+	if recorded := recordedSource(ctx, r.repo, r.view, u); recorded != "" {
 		revisions = append(revisions, recorded)
 	}
 	isUncertain := len(revisions) == 0 || len(u.Producers()) > 0
@@ -79,8 +79,8 @@ func (r *Set) origins(ctx context.Context, u *observed.Unit) (revisions []string
 }
 
 // recordedSource returns the source commit in the message of the desired commit that wrote a Unit's present document, or "".
-func (r *Set) recordedSource(ctx context.Context, u *observed.Unit) (source string) {
-	err := r.repo.Store.History.Walk(ctx, r.firstRunOn(u), func(commit *gitstate.Snapshot) (bool, error) {
+func recordedSource(ctx context.Context, repo *environment.Repository, view *environment.View, u *observed.Unit) (source string) {
+	err := repo.Store.History.Walk(ctx, firstRunOn(view, u), func(commit *gitstate.Snapshot) (bool, error) {
 		if commit.BlobID(u.Path) != u.Blob {
 			return false, nil
 		}
@@ -94,12 +94,12 @@ func (r *Set) recordedSource(ctx context.Context, u *observed.Unit) (source stri
 }
 
 // firstRunOn returns the desired commit on which a Unit's present document first ran, or else the head. It shortens the search.
-func (r *Set) firstRunOn(u *observed.Unit) string {
-	if receipt, _ := r.view.State.Receipt(u.Name); receipt != nil && receipt.UnitBlob == u.Blob {
+func firstRunOn(view *environment.View, u *observed.Unit) string {
+	if receipt, _ := view.State.Receipt(u.Name); receipt != nil && receipt.UnitBlob == u.Blob {
 		return receipt.DesiredRevision
 	}
-	if attempt, _ := r.view.State.Attempt(u.Name); attempt != nil && attempt.UnitBlob == u.Blob {
+	if attempt, _ := view.State.Attempt(u.Name); attempt != nil && attempt.UnitBlob == u.Blob {
 		return attempt.DesiredRevision
 	}
-	return r.view.Desired.Revision()
+	return view.Desired.Revision()
 }

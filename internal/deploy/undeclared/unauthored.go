@@ -106,6 +106,8 @@ func Authored(ctx context.Context, repo *environment.Repository, view *environme
 			return true
 		case len(files) > 0, wasAuthored(ctx, repo, appliedFrom(view, unit), dir, name):
 			return false
+		case owner != "" && wasAuthored(ctx, repo, writtenFrom(ctx, repo, view, unit), dir, name): // a listed Stack leaves no file in the history
+			return false
 		default:
 			return !inHistory()[path.Join(dir, name)]
 		}
@@ -153,6 +155,15 @@ func appliedFrom(view *environment.View, unit string) string {
 		return u.Source().Revision
 	}
 	return publish.Parse(view.Desired.Message()).Source
+}
+
+// writtenFrom returns the commit from which the present document of a Unit without source was applied, or "".
+func writtenFrom(ctx context.Context, repo *environment.Repository, view *environment.View, unit string) string {
+	u := view.State.Unit(unit)
+	if u == nil || u.Source() != nil {
+		return ""
+	}
+	return recordedSource(ctx, repo, view, u)
 }
 
 // wasAuthored reports whether revision is in the history of HEAD and has the named document in dir.

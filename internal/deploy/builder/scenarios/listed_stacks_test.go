@@ -14,6 +14,8 @@ func TestListedStacks(t *testing.T) {
 		stacks    = "deployment/environments/dev/stacks"
 		// atBilling is the position of that name in the Environment of dev.
 		atBilling = "dev/environment.yaml:7:7: "
+
+		prodMail = "deployment/environments/prod/stacks/mail.yaml"
 	)
 	enginetest.Table{
 		Worktree: true,
@@ -56,6 +58,13 @@ func TestListedStacks(t *testing.T) {
 			Says:      "prod",
 			Then:      "live prod/billing/api v1; status -e prod; prints delete stack --environment prod --name billing",
 			Allows:    "delete stack billing -e prod --yes; omits still defines; converge -e prod --yes; live prod/billing/api none",
+		}, {
+			Name: "the removal of the last name, whose Units have no source",
+			Given: `environment qa; write ` + templates + `note.yaml {apiVersion: gitopsctr.io/v1, kind: StackTemplate, metadata: {name: note}}
+				set ` + templates + `note.yaml spec.unitTemplates.say {apiVersion: unit.gitopsctr.io/v1, kind: Command, spec: {commands: {apply: "true"}}}
+				set qa spec.stacks [note]; deploy qa; unset qa spec.stacks; unit qa/db; deploy qa`,
+			Succeeds: "status -e qa",
+			Then:     "prints delete stack --environment qa --name note",
 		}, {
 			Name:     "the directory of Stacks selects the listed ones",
 			Given:    "release orders v2; push",
@@ -113,6 +122,13 @@ func TestListedStacks(t *testing.T) {
 				checkout fix running; release billing fixed; finish; ! promote -e prod --hotfix fix --converge --yes`,
 			Succeeds: "promote -e prod --hotfix fix --converge --yes --approve ${code}",
 			Then:     "live prod/billing/api fixed; live prod/orders/api v1",
+		}, {
+			Name: "a hotfix edits the document that the Stack had before it was listed",
+			Given: `write ` + prodMail + ` {apiVersion: gitopsctr.io/v1, kind: Stack, metadata: {name: mail}, spec: {template: mail}}
+				ship; tag running; remove ` + prodMail + `; set prod spec.stacks [orders, billing, mail]; ship
+				checkout fix running; set ` + prodMail + ` spec.overrides.api.terraform.variables.size 9; finish`,
+			Succeeds: "promote -e prod --hotfix fix --converge --yes",
+			Then:     "live prod/mail/api v1 size=9",
 		}},
 	}.Run(t)
 }
