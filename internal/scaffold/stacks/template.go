@@ -26,12 +26,13 @@ type Member struct {
 
 const (
 	environmentExpression = "${{ environment }}"
+	contextField          = "kubeContext"
 	existingField         = "existing"
 	valuesFilesField      = "valuesFiles"
 )
 
 // sharedNames names the parameters that applications have in common, by field. All others start with the name of their template.
-var sharedNames = map[string]string{"kubeContext": "kube-context", "namespace": "namespace", "repository": "registry"}
+var sharedNames = map[string]string{contextField: "kube-context", "namespace": "namespace", "repository": "registry"}
 
 // NewTemplate returns the spec of a template for the members, which are in the order of a release. known has the parameters that each
 // environment has so far. A parameter gets one of their names only if it has the same values.
@@ -169,12 +170,12 @@ func (t *templater) generalize(key string, variants []variant) *document.Node {
 }
 
 // text returns the template's text for a string: the string itself, an expression with the environment's name, or a parameter.
+// It never names one cluster, because a new environment would deploy there without having chosen it.
 func (t *templater) text(key string, variants []variant) string {
 	first := variants[0].value.Text
-	if len(variants) > 1 && all(variants, func(v variant) bool { return v.value.Text == first }) {
-		return escape(first)
-	}
-	if general, found := withEnvironmentName(variants); found {
+	general, found := withEnvironmentName(variants)
+	namesOneCluster := key == contextField && general == escape(first)
+	if found && !namesOneCluster {
 		return general
 	}
 	// The last element of a repository names the image, so the rest is the same for all applications.
