@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// This file edits spec.stacks in the text of an Environment, and keeps the user's comments and layout.
+// This file edits spec.stacks and spec.parameters in the text of an Environment, and keeps the user's comments and layout.
 
 // WithListedStack returns the text of an Environment with another name at the end of spec.stacks.
 func WithListedStack(file string, data []byte, name string) ([]byte, error) {
@@ -33,6 +33,21 @@ func WithoutListedStack(file string, data []byte, name string) ([]byte, error) {
 		return data, nil
 	}
 	return l.checked(l.without(i), slices.Delete(names, i, i+1), "remove "+name+" from it")
+}
+
+// WithParameters returns the text of an Environment that has no spec.parameters with that field.
+func WithParameters(file string, data []byte, parameters *document.Node) ([]byte, error) {
+	l, err := readStackList(file, data)
+	if err != nil {
+		return nil, err
+	}
+	field := "parameters: " + flow(parameters)
+	if document.FormatOf(file) == document.JSON {
+		field = `"parameters": ` + string(document.CanonicalJSON(parameters))
+	}
+	text := l.withField(field)
+	l.root = l.root.With("spec", l.root.Get("spec").With("parameters", parameters))
+	return l.checked(text, l.list.Strs(), "add "+field+" to spec")
 }
 
 // A stackList is spec.stacks in the text of an Environment. list is nil if the field is absent.

@@ -3,6 +3,8 @@ package scaffold
 import (
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 func TestEditsOfTheListKeepTheLayout(t *testing.T) {
@@ -35,6 +37,19 @@ func TestEditsOfTheListKeepTheLayout(t *testing.T) {
 				t.Errorf("removing: want %q, got %q, %v", tc.without, got, err)
 			}
 		})
+	}
+}
+
+func TestFirstParametersKeepTheLayout(t *testing.T) {
+	t.Parallel()
+	parameters := document.NewMap(document.NewField("kube-context", document.NewString("west")))
+	for _, tc := range []struct{ file, before, want string }{
+		{"e.yaml", "spec:\r\n  stacks: [a] # ours\r\n", "spec:\r\n  parameters: {kube-context: west}\r\n  stacks: [a] # ours\r\n"},
+		{"e.json", `{"spec": {}}`, `{"spec": {"parameters": {"kube-context":"west"}}}`},
+	} {
+		if got, err := WithParameters(tc.file, []byte(tc.before), parameters); string(got) != tc.want {
+			t.Errorf("want %q, got %q, %v", tc.want, got, err)
+		}
 	}
 }
 

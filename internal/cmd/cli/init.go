@@ -54,7 +54,7 @@ If init cannot work out a root's state or var files, it skips the root and
 prints a LOOK AT line that names a flag. --verbose lists every such root. Run
 init again with that flag. The new run replaces the documents of the last one,
 as long as you have not edited or committed them. In other documents, it only
-adds names to spec.stacks.
+adds names to spec.stacks, and parameters for the first of them.
 
 You can repeat these flags. To limit a value to some roots, prefix it with ROOT:
 or ROOT@ENVIRONMENT:, where ROOT is a directory or a pattern. The narrower

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Init only adds names to spec.stacks, and neither changes nor copies other parts of the documents of an existing Project. This file
+// Init only adds Stacks to an Environment, and neither changes nor copies other parts of the documents of an existing Project. This file
 // finds the edits that this leaves to the user.
 
 // sourceEdits returns a note for each existing Environment that does not allow one of its requested promotion sources.

@@ -19,7 +19,8 @@ import (
 
 // A stackWriter turns the Units of applications into templates, and into the entries of spec.stacks or the documents of their Stacks.
 //
-// Values go into the parameters of a new Environment. An existing one only gets names, because its parameters reach all of its Stacks.
+// Values go into the parameters of an Environment that has neither those nor Stacks yet. Any other only gets names, because its parameters
+// reach all of its Stacks.
 type stackWriter struct {
 	work   *authored.Tree
 	layout scaffold.Layout
@@ -32,6 +33,8 @@ type stackWriter struct {
 	listed     map[string][]string
 	// existing are the other Environments, by name.
 	existing map[string]*resource.Environment
+	// takesValues has the Environments that may gain parameters.
+	takesValues map[string]bool
 
 	// documents are the new templates and Stacks.
 	documents []scaffold.Document
@@ -40,19 +43,21 @@ type stackWriter struct {
 
 func newStackWriter(work *authored.Tree, layout scaffold.Layout, proposed []scaffold.Document) *stackWriter {
 	w := &stackWriter{work: work, layout: layout, added: map[string]scaffold.Environment{}, parameters: map[string]*document.Node{},
-		listed: map[string][]string{}, existing: map[string]*resource.Environment{}}
+		listed: map[string][]string{}, existing: map[string]*resource.Environment{}, takesValues: map[string]bool{}}
 	if p, err := environment.LoadProject(work); err == nil {
 		w.project = p
 		names, _ := environment.Names(work, p) // validate reports it, and invalid Environments too
 		for _, name := range names {
 			if env, _, err := environment.Load(work, p, name); err == nil {
-				w.existing[name], w.parameters[name] = env, env.Parameters()
+				w.existing[name], w.parameters[name] = env, cmp.Or(env.Parameters(), document.NewMap())
+				places, err := authored.Places(work, authored.StacksBeside(env.File))
+				w.takesValues[name] = err == nil && len(places) == 0 && env.Parameters() == nil
 			}
 		}
 	}
 	for _, d := range proposed {
 		if e, isEnvironment := d.(scaffold.Environment); isEnvironment && w.existing[e.Name] == nil {
-			w.added[e.Name], w.parameters[e.Name] = e, document.NewMap()
+			w.added[e.Name], w.parameters[e.Name], w.takesValues[e.Name] = e, document.NewMap(), true
 		}
 	}
 	return w
@@ -122,7 +127,10 @@ func (w *stackWriter) fit(s application.Stack, spec *document.Node, env string, 
 	configuration := &resource.Environment{Name: env, File: scaffold.Environment{Name: env}.Stem(w.layout) + ".yaml",
 		Document: document.NewMap(document.NewField("spec", parameters))}
 	if existing := w.existing[env]; existing != nil {
-		configuration = existing
+		configuration.File = existing.File
+		if !w.takesValues[env] {
+			configuration = existing
+		}
 	}
 	return fitter.Fit(configuration, members)
 }
@@ -130,9 +138,8 @@ func (w *stackWriter) fit(s application.Stack, spec *document.Node, env string, 
 // place lists a Stack in an environment, or gives it a document if it has settings that the Environment cannot take.
 func (w *stackWriter) place(name, env string, settings stacks.Settings) {
 	own := document.NewMap()
-	_, isNew := w.added[env]
 	for _, f := range settings.Parameters.Fields() {
-		if isNew && !w.parameters[env].Has(f.Key) {
+		if w.takesValues[env] && !w.parameters[env].Has(f.Key) {
 			w.parameters[env] = w.parameters[env].With(f.Key, f.Value)
 		} else {
 			own.Add(f)
@@ -161,11 +168,11 @@ func (w *stackWriter) environmentFiles() (files []WrittenFile, _ error) {
 		}
 		files = append(files, file)
 	}
-	for _, name := range slices.Sorted(maps.Keys(w.listed)) {
-		if _, isNew := w.added[name]; isNew {
+	for _, name := range slices.Sorted(maps.Keys(w.existing)) {
+		if len(w.listed[name]) == 0 && !w.gainsValues(name) {
 			continue
 		}
-		file, err := w.withNames(name)
+		file, err := w.edited(name)
 		if err != nil {
 			return nil, err
 		}
@@ -174,17 +181,21 @@ func (w *stackWriter) environmentFiles() (files []WrittenFile, _ error) {
 	return files, nil
 }
 
-// withNames returns an existing Environment with its new names in spec.stacks.
-func (w *stackWriter) withNames(env string) (WrittenFile, error) {
-	_, file, err := environment.Load(w.work, w.project, env)
-	if err != nil {
-		return WrittenFile{}, err
-	}
+func (w *stackWriter) gainsValues(env string) bool {
+	return w.takesValues[env] && len(w.parameters[env].Fields()) > 0
+}
+
+// edited returns an existing Environment with its new names and parameters.
+func (w *stackWriter) edited(env string) (WrittenFile, error) {
+	file := w.existing[env].File
 	data, err := w.work.ReadFile(file)
 	for _, name := range w.listed[env] {
 		if err == nil {
 			data, err = scaffold.WithListedStack(file, data, name)
 		}
+	}
+	if err == nil && w.gainsValues(env) {
+		data, err = scaffold.WithParameters(file, data, w.parameters[env])
 	}
 	return WrittenFile{Path: file, Data: data, replaces: true}, err
 }

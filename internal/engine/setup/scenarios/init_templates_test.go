@@ -65,6 +65,11 @@ func TestInitDescribesAnApplicationOnce(t *testing.T) {
 				cat ` + templates + `api.yaml; stdout {name: kube-context, type: string}; stdout values-${{ environment }}.yaml; omits existing
 				validate; same-workflow; ` + first + "; stderr DONE 0 files",
 		}, {
+			Name:     "a new environment does not inherit the cluster that all others share",
+			Succeeds: "init --no-workflow --environments dev,prod --registry r.test --namespace shop-{environment} --kube-context main",
+			Then: "omits /stacks/; validate; create environment us; set " + us + " spec.stacks [api]; ! validate; " +
+				`stderr has no value for the parameter "kube-context"`,
+		}, {
 			Name:     "another difference is an override",
 			Given:    "remove charts/api/values-dev.yaml",
 			Succeeds: first,
@@ -94,12 +99,13 @@ func TestInitDescribesAnApplicationOnce(t *testing.T) {
 			Succeeds: region,
 			Then:     "omits /units/; cat " + environments + "us/stacks/api.yaml; stdout valuesFiles: null; validate; omits no values file",
 		}, {
-			Name:      "a later region without an answer gets no part of the application",
-			Given:     adopted,
+			Name:      "a later region gets no part of an application without an answer, and then gets its name",
+			Given:     chartService("web", "dev", "prod", "us") + adopted,
 			LeavesOut: "init --verbose --environments us" + answers,
 			Says:      "FOUND charts/api",
 			Then:      "omits /units/; omits /stacks/; omits create unit; commit-all",
-			Allows:    "write charts/api/values-us.yaml a: 1; " + region + "; omits /units/; validate --verbose " + environments + "us/stacks/api.yaml; stdout west",
+			Allows: "write charts/api/values-us.yaml a: 1; " + region + "; omits /units/; omits /stacks/; cat " + us +
+				"; stdout parameters: {kube-context: west} stacks: [api, web]; validate",
 		}, {
 			Name: "a later region lacks a parameter that the team has added",
 			Given: adopted + "set " + templates + "api.yaml spec.parameters [{name: kube-context, type: string}, {name: zone, type: string}]; " +
