@@ -122,7 +122,7 @@ inputs:
     description: >-
       Branch, tag or commit to read the target environment's documents from. Defaults to the workflow's commit, or on
       workflow_run to the checked-out one. Setting it makes a hotfix with the files of that commit, even if the source
-      environment has not run them.
+      environment has not run them. Under policy.promote: proven, a range A..B ships only its own change.
     default: ""
   desired-revision:
     description: >-
