@@ -41,10 +41,12 @@ func TestPlanOfOtherRulesIsOutdated(t *testing.T) {
 		planned  changeset.Promotion
 		outdated bool
 	}{
-		"the present rules":        {planned: changeset.Promotion{Content: content, Proven: true, Rules: contentRules}},
-		"not proven, so no rules":  {planned: changeset.Promotion{Content: content}},
-		"proven by earlier rules":  {planned: changeset.Promotion{Content: content, Proven: true}, outdated: true},
-		"proven by later rules":    {planned: changeset.Promotion{Content: content, Proven: true, Rules: contentRules + 1}, outdated: true},
+		"the present rules":       {planned: changeset.Promotion{Content: content, Proven: true, Rules: 1}},
+		"not proven, so no rules": {planned: changeset.Promotion{Content: content}},
+		"proven by earlier rules": {planned: changeset.Promotion{Content: content, Proven: true}, outdated: true},
+		"proven by later rules":   {planned: changeset.Promotion{Content: content, Proven: true, Rules: 2}, outdated: true},
+		"a range by the rules of a plain revision": {planned: changeset.Promotion{Content: content, Proven: true, Rules: 1,
+			Selection: resource.PromotionSelection{Hotfix: true, Since: "a"}}, outdated: true},
 		"without recorded content": {outdated: true},
 	} {
 		if err := checkRules(&row.planned); errors.As(err, new(*OutdatedError)) != row.outdated {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
@@ -17,13 +18,18 @@ import (
 // A plan pins the commits of the source and of the specification. The content that a promotion chooses from them also depends on the
 // target's state, its policy and the release of gitopsctr. So the plan records that choice, and its publication compares it.
 
-// contentRules is the version of the rules that choose the content of a proven promotion. Raise it if they change in a way that
-// checkContent cannot see.
-const contentRules = 1
+// contentRules returns the version of the rules that choose the content of a proven promotion. Raise it if they change in a way that
+// checkContent cannot see. A range has its own, because a program that ignores its start would ship all of its end.
+func contentRules(s resource.PromotionSelection) int {
+	if s.Since != "" {
+		return 2
+	}
+	return 1
+}
 
 // checkRules refuses a plan that does not record its content, or whose content was chosen by other rules.
 func checkRules(planned *changeset.Promotion) error {
-	if planned.Content == nil || (planned.Proven && planned.Rules != contentRules) {
+	if planned.Content == nil || (planned.Proven && planned.Rules != contentRules(planned.Selection)) {
 		return &OutdatedError{errors.New("the reviewed plan is outdated: another version of gitopsctr made it by other rules; plan and promote again")}
 	}
 	return nil
