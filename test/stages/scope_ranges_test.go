@@ -177,3 +177,18 @@ func TestFormDropsAHotfixOnPurpose(t *testing.T) {
 	}
 	c.Do("live eu/legacy v3; live us/legacy v3")
 }
+
+// TestRangesOfSettings makes that move where the range applies and where it needs an unreleased edit, because few seeds draw both.
+func TestRangesOfSettings(t *testing.T) {
+	hosttest.Long(t)
+	t.Parallel()
+	u := &unreleased{company: newCompany(t, stackServices.withSharedRoots()).fork(t, 1), shop: "orders"}
+	u.begin()
+	u.shipEdit()
+	u.Do("live eu/orders/api v2 input=v1 linked=v1 shared=v1 zone=v4")
+	u.mergeSetting("eu", u.shop, u.nextVersion())
+	u.shipEdit()
+	u.Do("live eu/orders/api v2 input=v1 linked=v1 shared=v1 zone=v4")
+	u.approveAll(u.promoteSettings("eu", u.shop), noFault)
+	u.releaseHead()
+}
