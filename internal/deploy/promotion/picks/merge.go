@@ -1,6 +1,7 @@
 package picks
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -47,11 +48,23 @@ func mergeSettings(current, before, after string) (merged string, applies bool) 
 	return patch(current, before, after)
 }
 
-// withoutBlocks returns a text whose identities lack the enclosing lines, because those may have been reformatted.
+// listItem matches the first line of a YAML list's item in an identity.
+var listItem = regexp.MustCompile(blockSeparator + `\s*- `)
+
+// withoutBlocks returns a text whose identities lack the enclosing lines, because those may have been reformatted. The items of a list
+// repeat their names, so each counts as one setting, whose name is its whole first line.
 func withoutBlocks(content string) text {
 	t := newText(content)
 	for i, key := range t.keys {
-		t.keys[i] = key[max(0, strings.LastIndex(key, blockSeparator)):]
+		last := max(0, strings.LastIndex(key, blockSeparator))
+		switch blocks, line := key[:last], key[last:]; {
+		case listItem.MatchString(blocks):
+			t.keys[i] = ""
+		case listItem.MatchString(line):
+			t.keys[i] = blockSeparator + "item " + line[len(blockSeparator):]
+		default:
+			t.keys[i] = line
+		}
 	}
 	return t
 }

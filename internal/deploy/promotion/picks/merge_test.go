@@ -14,6 +14,9 @@ func TestMerge(t *testing.T) {
 		{"a neighbouring line", "a = 1", "a = 1|q = 1", "a = 2|q = 1", conflict, "a = 2"},
 		{"a reformatted block", "m :|  b: 1|  c: 1|  d: 1", "m:|  b: 1|  c: 1|  d: 1", "m:|  b: 1|  c: 1|  d: 2",
 			"m :|  b: 1|  c: 1|  d: 2", "m :|  b: 1|  c: 1|  d: 2"},
+		{"an item beside a removed one", "l:|- n: a|  v: 1|- n: b|  v: 2", "l:|- n: b|  v: 2", "l:|- n: b|  v: 2|- n: c|  v: 1",
+			"l:|- n: a|  v: 1|- n: b|  v: 2|- n: c|  v: 1", "l:|- n: a|  v: 1|- n: b|  v: 2|- n: c|  v: 1"},
+		{"an item that is listed already", "- n: a|- n: b", "- n: b", "- n: b|- n: a", "- n: a|- n: b|- n: a", conflict},
 		{"a name that is set already", "b: 9|a: 1|c: 1", "a: 1|c: 1", "a: 1|c: 1|b: 2", "b: 9|a: 1|c: 1|b: 2", conflict},
 	} {
 		check := func(kind, want string, combine func(current, before, after string) (string, bool)) {
