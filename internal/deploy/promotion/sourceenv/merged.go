@@ -79,9 +79,17 @@ func (r Reader) Unmerged(ctx context.Context, c Content, head string) (string, e
 	return cmp.Or(commits, report.Abbreviate(c.Commit)), err
 }
 
-// unmergedFiles returns the files whose edits from base to branch are in none of the first-parent commits of head since base.
+// unmergedFiles returns the files whose edits from base to branch are in none of the first-parent commits of head since their fork.
 func (r Reader) unmergedFiles(ctx context.Context, files []string, base, branch, head string) ([]string, error) {
 	original, err := r.step(ctx, base, branch)
+	if err != nil {
+		return nil, err
+	}
+	fork, err := r.forkOfEdits(ctx, files, base, branch, head)
+	if err != nil {
+		return nil, err
+	}
+	forked, err := r.Store.SourceSnapshot(ctx, fork)
 	if err != nil {
 		return nil, err
 	}
@@ -90,18 +98,18 @@ func (r Reader) unmergedFiles(ctx context.Context, files []string, base, branch,
 	err = r.Store.History.Log(ctx, head, func(c gitstate.LogEntry) (bool, error) {
 		visited++
 		touched := func(file string) bool { return slices.Contains(c.Paths, file) }
-		// base may be off the first-parent line, so the walk also checks from time to time whether it has passed it.
+		// fork may be off the first-parent line, so the walk also checks from time to time whether it has passed it.
 		if !slices.ContainsFunc(files, touched) && visited%searchedCommits != 0 {
-			return len(files) > 0 && c.Revision != base, nil
+			return len(files) > 0 && c.Revision != fork, nil
 		}
-		if beforeFork, err := r.Store.History.IsAncestor(ctx, c.Revision, base); beforeFork || err != nil {
+		if beforeFork, err := r.Store.History.IsAncestor(ctx, c.Revision, fork); beforeFork || err != nil {
 			return false, err
 		}
 		own, err := r.step(ctx, c.Parent, c.Revision)
 		if err != nil {
 			return false, err
 		}
-		sinceFork := step{from: original.from, to: own.to}
+		sinceFork := step{from: forked, to: own.to}
 		files = slices.DeleteFunc(files, func(file string) bool {
 			return touched(file) && (own.repeats(original, file) || sinceFork.repeats(original, file))
 		})

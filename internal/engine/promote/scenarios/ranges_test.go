@@ -70,6 +70,20 @@ func TestRangeOfFiles(t *testing.T) {
 			Says:     "app would lose commits",
 			Then:     mergedFix + "deploy dev; " + releaseAll + "; live prod/app fixed linked=v1 shared=v2 zone=a",
 		}, {
+			Name: "a squash into a file with an unreleased edit drops nothing",
+			Given: `write modules/app/text a\nb\nc\n; deploy dev; ` + releaseAll + `; write modules/app/text new\nb\nc\n; push; checkout urgent main; ` +
+				`write modules/app/text new\nb\nfixed\n; finish Fix; ` + releaseAll + ` --hotfix main..urgent
+				write modules/app/text new\nb\nfixed\n; commit Squashed; deploy dev`,
+			Succeeds: releaseAll,
+			Then:     "omits DROPS; ran prod/app",
+		}, {
+			Name: "an earlier commit that adds the same line elsewhere is not the fix",
+			Given: `write modules/app/text a\nb\n; deploy dev; ` + releaseAll + `; write modules/app/text retry\na\nb\n; deploy dev
+				write modules/app/text retry\na\nb\nretry\n; commit Fix; push; ` + shipLast,
+			LeavesOut: releaseAll,
+			Says:      `app would lose commits…"Fix"`,
+			Allows:    "deploy dev; " + releaseAll + "; omits DROPS; ran prod/app",
+		}, {
 			Name:    "it needs an unreleased commit",
 			Given:   "release app v2; commit Needed; mark needed HEAD; release shop fixed; " + mergedFix,
 			Refuses: shipLast,
