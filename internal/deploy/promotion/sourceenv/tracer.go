@@ -36,11 +36,12 @@ func (s *EnvironmentState) documentsOf(unit string) string {
 type Tracer struct {
 	reader Reader
 	states map[string]*EnvironmentState // by desired commit; nil for a lapsed one
+	cache  *observed.Cache
 }
 
 // NewTracer returns a Tracer.
 func (r Reader) NewTracer() *Tracer {
-	return &Tracer{reader: r, states: map[string]*EnvironmentState{}}
+	return &Tracer{reader: r, states: map[string]*EnvironmentState{}, cache: observed.NewCache()}
 }
 
 // At returns an environment at a desired commit.
@@ -48,8 +49,7 @@ func (t *Tracer) At(environment string, desired *gitstate.Snapshot) (*Environmen
 	if s := t.states[desired.Revision()]; s != nil {
 		return s, nil
 	}
-	state, err := observed.Load(observed.PlaneOf("", desired),
-		observed.PlaneOf("", nil), observed.NewCache())
+	state, err := observed.Load(observed.PlaneOf("", desired), observed.PlaneOf("", nil), t.cache)
 	if err != nil {
 		return nil, err
 	}
