@@ -32,7 +32,7 @@ var unitLists = map[phrase.Subject][]unitList{
 	},
 	phrase.DriftCheck: {
 		{phrase.Unchecked, "Unit was not checked", "Units were not checked", "unchecked Unit"},
-		{phrase.Matching, "Unit matches Git", "Units match Git", "matching Unit"},
+		{group: phrase.Matching, noun: "matching Unit"},
 	},
 }
 
@@ -51,6 +51,9 @@ func (l layout) lists(units []report.UnitResult) (sections []section) {
 	for _, list := range unitLists[l.groups.Subject] {
 		if l.beforeCheck && list == unchangedList {
 			list = uncoveredList
+		}
+		if list.group == phrase.Matching {
+			list.one, list.many = phrase.MatchingUnits(l.run)
 		}
 		var items []string
 		for _, u := range l.groups.In(units, list.group) {

@@ -137,11 +137,23 @@ func (s Style) driftHeadline(run report.Run, all int) Headline {
 	case hasFailed(run):
 		return Headline{Failed, s.failure("Drift check of "+environment, run)}
 	}
-	found.count(n[Matching], "Unit matches Git", "Units match Git")
+	one, many := MatchingUnits(run)
+	found.count(n[Matching], one, many)
+	if run.AwaitsPromotion {
+		found = append(found, "merged edits wait for a promotion")
+	}
 	if len(gaps) > 0 {
 		return Headline{Waiting, detailed("Drift check of "+environment+" is incomplete", append(found, gaps...).String())}
 	}
 	return Headline{Settled, detailed("No drift in "+environment, found.String())}
+}
+
+// MatchingUnits returns the words for one Unit and for several that pass a drift check.
+func MatchingUnits(run report.Run) (one, many string) {
+	if run.AwaitsPromotion {
+		return "Unit matches its release", "Units match their release"
+	}
+	return "Unit matches Git", "Units match Git"
 }
 
 func (s Style) deploymentHeadline(run report.Run) Headline {

@@ -29,7 +29,7 @@ var (
 	failedNames = regexp.MustCompile(`(?m)^### .*?(?:failed|is blocked): [^;\n]*|<summary>.*: the error<`)
 	codeName    = regexp.MustCompile("(?:`|<code>)([^`<]+)(?:`|</code>)")
 	unitCount   = regexp.MustCompile(`(up to )?(\d+) (?:of \d+ )?(?:removed Unit|Unit|script)s? ([^,;·:]+)`)
-	singular    = strings.NewReplacer("are ", "is ", "were ", "was ", "match ", "matches ", "run without", "runs without")
+	singular    = strings.NewReplacer("are ", "is ", "were ", "was ", "match their ", "matches its ", "match ", "matches ", "run without", "runs without")
 )
 
 // ReadPage parses a page. It returns an error unless the page has one headline and one footer, names each Unit in one group, counts
@@ -133,6 +133,7 @@ var counted = map[string]string{
 	`stays? deployed`:           `stays? deployed`,
 	`differs? from Git`:         `differs from Git`,
 	`matches Git`:               `matches Git`,
+	`matches its release`:       `matches its release`,
 	`was not checked`:           `was not checked`,
 	`will run`:                  `run the script|run; effects not shown`,
 	`is not planned`:            `run; not planned`,
