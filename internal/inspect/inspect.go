@@ -38,8 +38,9 @@ type List struct {
 	Errors []error
 	// Notes explain missing information. They are not errors.
 	Notes []report.Note
-	// Overview is set by package status, if the query asks for it.
+	// Overview and Changes are set by package status, if the query asks for the overview.
 	Overview report.Overview
+	Changes  *report.Changes
 }
 
 // Add appends the answer for another environment.

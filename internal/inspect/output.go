@@ -21,7 +21,11 @@ func (q *Query) Write(w io.Writer, list List) error {
 	case q.ShowsRows():
 		screen := q.Screen
 		screen.Now = time.Now()
-		out = []byte(screen.Overview(list.Overview))
+		if screen.Brief && list.Changes != nil {
+			out = []byte(screen.Changes(*list.Changes, list.Overview))
+		} else {
+			out = []byte(screen.Overview(list.Overview))
+		}
 		if !screen.Brief || len(out) == 0 {
 			out = append(out, q.tables(list)...)
 		}
@@ -68,7 +72,7 @@ func (q *Query) node(list List) *document.Node {
 		document.NewField("metadata", document.NewMap()),
 		document.NewField("items", document.NewList(items...)))
 	if list.Overview != nil {
-		n = n.With("environments", document.From(list.Overview))
+		n = n.With("environments", document.From(list.Overview)).With("changes", document.From(list.Changes))
 	}
 	return n
 }

@@ -309,20 +309,39 @@ type Remark struct {
 // Remarks describes the unreadable environments, the holds, the undeployed changes and the pending promotions.
 func (o Overview) Remarks() (remarks []Remark) {
 	for _, e := range o {
-		if e.Error != "" {
-			remarks = append(remarks, Remark{Text: fmt.Sprintf("Cannot show the Units of %s: %s", e.Name, e.Error)})
+		remarks = slices.Concat(remarks, e.remarks(), e.Undeployed.Remarks(e.Name), e.Promotion.Remarks(e.Name))
+	}
+	return remarks
+}
+
+// Obstacles is Remarks without the lists of changes. It keeps the errors of their dry runs.
+func (o Overview) Obstacles() (remarks []Remark) {
+	for _, e := range o {
+		remarks = append(remarks, e.remarks()...)
+		if e.Undeployed != nil && e.Undeployed.Error != "" {
+			remarks = append(remarks, e.Undeployed.Remarks(e.Name)...)
 		}
-		first, _ := e.mostUrgent()
-		if first.Step == StepDeployRollback && len(e.Holds) > 0 { // the lift below would give it up
-			remarks = append(remarks, Remark{Text: fmt.Sprintf("In %s, %s. To deploy it: %s", e.Name, e.Next().Remark, e.Next().Command)})
+		if p := e.Promotion; p != nil && p.Error != "" {
+			remarks = append(remarks, Remark{Text: fmt.Sprintf("Cannot promote %s to %s:", p.Source, e.Name), Warnings: []string{p.Error}})
 		}
-		if first.Step == StepReleaseFix {
-			remarks = append(remarks, Remark{Text: fmt.Sprintf("In %s, a rollback has failed. A fix may be in %s.", e.Name, first.Object)})
-		}
-		for _, h := range e.Holds {
-			remarks = append(remarks, Remark{Text: fmt.Sprintf("%s is on hold (%s) for changes to %s. To resume: %s", e.Name, h.Reason, h.Scope, h.Lift)})
-		}
-		remarks = slices.Concat(remarks, e.Undeployed.Remarks(e.Name), e.Promotion.Remarks(e.Name))
+	}
+	return remarks
+}
+
+// remarks describes the error and the holds of an environment.
+func (e EnvironmentStatus) remarks() (remarks []Remark) {
+	if e.Error != "" {
+		remarks = append(remarks, Remark{Text: fmt.Sprintf("Cannot show the Units of %s: %s", e.Name, e.Error)})
+	}
+	first, _ := e.mostUrgent()
+	if first.Step == StepDeployRollback && len(e.Holds) > 0 { // the lift below would give it up
+		remarks = append(remarks, Remark{Text: fmt.Sprintf("In %s, %s. To deploy it: %s", e.Name, e.Next().Remark, e.Next().Command)})
+	}
+	if first.Step == StepReleaseFix {
+		remarks = append(remarks, Remark{Text: fmt.Sprintf("In %s, a rollback has failed. A fix may be in %s.", e.Name, first.Object)})
+	}
+	for _, h := range e.Holds {
+		remarks = append(remarks, Remark{Text: fmt.Sprintf("%s is on hold (%s) for changes to %s. To resume: %s", e.Name, h.Reason, h.Scope, h.Lift)})
 	}
 	return remarks
 }

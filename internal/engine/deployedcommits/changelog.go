@@ -1,9 +1,3 @@
-// Package deployedcommits finds the source commits that a converge has brought to an environment or taken out of it. It only reads Git, and knows
-// nothing about pull requests.
-//
-// A push deploys its own commit. After a promotion or a rollback, however, each Unit has its documents and files from commits of its own.
-// So the package compares those commits for two versions of each Unit: the one that the converge ran, and the one of its last Receipt.
-// The result is thus the same if another run has published the change, as behind a change gate or before an approval.
 package deployedcommits
 
 import (

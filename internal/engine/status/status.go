@@ -9,7 +9,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/notify"
 )
 
 // A Reader adds the status, and the advice that follows from it, to the queries of an inspect.Reader.
@@ -27,12 +26,27 @@ func (r *Reader) Get(ctx context.Context, q inspect.Query) (inspect.List, error)
 	if err != nil || !q.Overview {
 		return list, err
 	}
-	var stages [][]string
-	if q.ShowsRows() { // a script may read the list in JSON by position
-		stages = notify.StagesOf(r.Root)
+	// A terminal names changes in place of releases. A script may read the list in JSON by position.
+	f := r.sharingFiles(q.Screen.Brief).readFleet(ctx, list.Names(), q.ShowsRows())
+	list.Overview = f.overview(ctx)
+	tracker, err := f.track(ctx)
+	if err != nil {
+		return list, err
 	}
+	list.Changes = tracker.all(ctx)
+	for i, e := range list.Overview {
+		list.Overview[i] = tracker.withSettings(e)
+	}
+	if q.Screen.Brief && q.ShowsRows() {
+		list.Changes = tracker.withCells(ctx, *list.Changes)
+	}
+	return list, ctx.Err()
+}
+
+// sharingFiles returns a Reader for several environments, which reads their documents once. omitNames keeps it from naming releases.
+func (r *Reader) sharingFiles(omitNames bool) *Reader {
 	sharing := *r
 	sharing.Reader = &inspect.Reader{Describer: r.SharingFiles(), Reviews: r.Reviews}
-	list.Overview = sharing.overview(ctx, list.Names(), stages)
-	return list, ctx.Err()
+	sharing.OmitNames = r.OmitNames || omitNames
+	return &sharing
 }

@@ -8,15 +8,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
-	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// Overview returns the tables of Units by environment, the Units that need an operator, and the remarks. Unless it is empty or brief, the
-// text ends with an empty line.
+// Overview returns the status of all environments for a pipe: the tables of Units by environment, the Units that need an operator, and
+// the remarks. Unless it is empty, the text ends with an empty line.
 func (s Screen) Overview(overview report.Overview) string {
-	if s.Brief {
-		overview = overview.WithLeftOutBehind()
-	}
 	var lines []Line
 	for _, t := range s.grids(overview) {
 		lines = append(lines, Line{})
@@ -31,10 +27,7 @@ func (s Screen) Overview(overview report.Overview) string {
 		}
 	}
 	lines = append(lines, s.remarks(overview.Remarks())...)
-	if !s.Brief || len(lines) == 0 {
-		lines = append(lines, Line{})
-	}
-	return s.render(lines[1:]) // each part begins with an empty line
+	return s.render(append(lines, Line{})[1:]) // each part begins with an empty line
 }
 
 // incident describes a Unit that needs an operator.
@@ -71,53 +64,24 @@ func (s Screen) grids(overview report.Overview) (tables []table) {
 	return tables
 }
 
-// grid returns one table with the longest subjects that fit: beside their commits, or else on a second line.
 func (s Screen) grid(grid report.Grid) table {
-	beside := func(limit int) table { return s.gridWith(grid, subjects{limit: limit}) }
-	below := func(limit int) table { return s.gridWith(grid, subjects{limit: limit, below: true}) }
-	if limit, fits := s.fitSubjects(func(limit int) int { return beside(limit).width() }); fits || !s.Brief {
-		return beside(limit)
-	}
-	limit, _ := s.fitSubjects(func(limit int) int { return below(limit).width() })
-	return below(limit)
-}
-
-// subjects is the length and position of the commit subjects in a table.
-type subjects struct {
-	limit int
-	below bool
-}
-
-func (s Screen) gridWith(grid report.Grid, layout subjects) table {
-	t := table{head: []string{"UNIT"}, dense: s.Brief}
+	t := table{head: []string{"UNIT"}}
 	for _, name := range grid.Environments {
 		t.head = append(t.head, strings.ToUpper(name))
 	}
 	for _, r := range grid.Rows {
-		first := [][]span{{{text, oneLine(r.Unit)}}}
-		second := make([][]span, len(t.head))
-		for i, u := range r.Cells {
-			name := u.Release().Shortened(layout.limit)
-			if layout.below && name.Version == "" && name.Subject != "" {
-				second[i+1] = []span{{muted, oneLine(sanitize.Quote(name.Subject))}}
-				name.Subject = ""
-			}
-			first = append(first, s.cell(u, name))
+		cells := [][]span{{{text, oneLine(r.Unit)}}}
+		for _, u := range r.Cells {
+			cells = append(cells, s.cell(u))
 		}
-		t.rows = append(t.rows, row{unit: r.Unit, cells: first})
-		if length(slices.Concat(second...)) > 0 {
-			t.rows = append(t.rows, row{unit: r.Unit, cells: second})
-		}
+		t.rows = append(t.rows, row{unit: r.Unit, cells: cells})
 	}
 	return t
 }
 
-// cell returns the version, age and flags of a Unit, which may be nil. In a brief report, name replaces the version.
-func (s Screen) cell(u *report.UnitOverview, name report.ReleaseName) []span {
+// cell returns the version, age and flags of a Unit, which may be nil.
+func (s Screen) cell(u *report.UnitOverview) []span {
 	version, age := u.Cell(s.Now)
-	if s.Brief {
-		version = name.String()
-	}
 	deployed := oneLine(version + " " + age)
 	flags := u.CellFlags()
 	if len(flags) == 0 {

@@ -47,7 +47,7 @@ const longestStep = 2000
 
 // NextSteps returns the steps of an environment's most urgent advice. A Style with Run words their operations.
 func (s Style) NextSteps(e report.EnvironmentStatus) (steps []string) {
-	for _, next := range e.NextWith(stepRemarks).Steps() {
+	for _, next := range Next(e).Steps() {
 		if step := s.instruction(next); step != "" {
 			steps = append(steps, step)
 		}
