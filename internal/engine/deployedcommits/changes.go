@@ -9,7 +9,6 @@ package deployedcommits
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -206,47 +205,43 @@ func (a *Answer) Runs(ctx context.Context, environment, service string, units []
 			upTo = []report.Change{c}
 		}
 	}
-	own := map[string]inputs.Unit{}
+	var code []inputs.Unit
+	var unmerged []report.Change
 	for _, name := range units {
-		if u := a.units[unitKey{environment, name}]; u != nil && u.hasOwnFiles {
-			if v := u.running(ctx); v.revision != "" {
-				own[name] = inputs.OfDesired(environment, v.document)
-			}
+		u := a.units[unitKey{environment, name}]
+		if u == nil || !u.hasOwnFiles || u.running(ctx).revision == "" {
+			continue
+		}
+		files := sourceenv.Files{Inputs: inputs.OfDesired(environment, u.running(ctx).document)}
+		l, _ := a.lineageOf(ctx, files.Revision()) // a commit that is out of reach names itself
+		if len(l.side) == 0 {
+			code = append(code, files.Inputs)
+			continue
+		}
+		code = append(code, files.Inputs.At(l.side[len(l.side)-1].Parent))
+		if commits, _ := (sourceenv.Reader{Store: a.store}).Lacking(ctx, files.Content(a.files), a.Revision); commits != "" {
+			unmerged = []report.Change{{Commit: files.Revision()}}
 		}
 	}
 	if len(upTo) == 0 {
-		return append(a.lastChange(ctx, own, picks), picks...)
+		upTo = a.lastChange(ctx, code, picks)
 	}
-	return slices.Concat(upTo, picks, a.unmerged(ctx, own))
+	return slices.Concat(upTo, picks, unmerged)
 }
 
 // lastChange returns the newest change of the files of some Units that is none of the picks, as a list of at most one.
-func (a *Answer) lastChange(ctx context.Context, units map[string]inputs.Unit, picks []report.Change) (last []report.Change) {
+func (a *Answer) lastChange(ctx context.Context, units []inputs.Unit, picks []report.Change) (last []report.Change) {
 	var newest time.Time
-	for _, name := range slices.Sorted(maps.Keys(units)) {
-		release := a.files.LastChange(ctx, units[name])
-		commit, stored := a.store.Stored(release.Revision)
+	for _, u := range units {
+		release := a.files.LastChange(ctx, u)
+		var at time.Time
+		if commit, stored := a.store.Stored(release.Revision); stored {
+			at = commit.Time()
+		}
 		isPick := slices.ContainsFunc(picks, func(c report.Change) bool { return c.Commit == release.Revision })
-		if !isPick && (last == nil || (stored && commit.Time().After(newest))) {
-			last = []report.Change{{Commit: release.Revision, Title: release.Subject}}
-			if stored {
-				newest = commit.Time()
-			}
+		if !isPick && (last == nil || at.After(newest)) {
+			last, newest = []report.Change{{Commit: release.Revision, Title: release.Subject}}, at
 		}
 	}
 	return last
-}
-
-// unmerged returns the hotfix that some Units run and the source branch lacks, as a list of at most one.
-func (a *Answer) unmerged(ctx context.Context, units map[string]inputs.Unit) []report.Change {
-	for _, name := range slices.Sorted(maps.Keys(units)) {
-		files := sourceenv.Files{Inputs: units[name]}
-		if l, err := a.lineageOf(ctx, files.Revision()); err != nil || len(l.side) == 0 {
-			continue
-		}
-		if commits, _ := (sourceenv.Reader{Store: a.store}).Lacking(ctx, files.Content(a.files), a.Revision); commits != "" { // the cell is valid without it
-			return []report.Change{{Commit: files.Revision()}}
-		}
-	}
-	return nil
 }

@@ -294,7 +294,9 @@ func (u *unit) hasValue(v version, p part, wanted value) bool {
 
 func (u *unit) readsPromoted(v version, unit, artifact, pointer string) bool {
 	reads := desired.RecordedReads(u.view.State, &observed.Unit{Name: u.name, Unit: v.document})
-	return slices.ContainsFunc(reads, func(r desired.PromotedRead) bool { return r.Unit == unit && r.Artifact == artifact && r.Pointer == pointer })
+	return slices.ContainsFunc(reads, func(r desired.PromotedRead) bool {
+		return r.Unit == unit && r.Artifact == artifact && r.Pointer == pointer
+	})
 }
 
 // searchedDeployments limits the commits of a state branch that since reads.

@@ -126,7 +126,7 @@ type lineage struct {
 }
 
 func (w *window) lineageOf(ctx context.Context, revision string) (lineage, error) {
-	if l, known := w.lineages[revision]; known {
+	if l, known := w.lineages[revision]; known || len(w.log) == 0 {
 		return l, nil
 	}
 	l := lineage{base: -1}

@@ -186,6 +186,10 @@ func (s Screen) placeLines(places []report.Place) (lines []placeLine) {
 		}
 		p.By = report.ParseActor(p.By).Name
 		words := style.Place(p, ago)
+		if p.Failure != nil && p.Failure.Dirty {
+			lines = append(lines, placeLine{p.Environment, words}, placeLine{words: "changed: " + p.Failure.Impact()})
+			continue
+		}
 		if same := lists.Find(lines, func(l placeLine) bool { return l.words == words }); same != nil {
 			same.environments += ", " + p.Environment
 		} else {

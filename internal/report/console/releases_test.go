@@ -17,10 +17,13 @@ func TestReleaseNamesFitTheScreen(t *testing.T) {
 		{Unit: "orders/app", State: report.Ready, Flags: []report.Flag{report.FlagFailed}, Deployed: &report.Deployment{Version: "old", Release: name}},
 		{Unit: "orders/smoke", State: report.Wait, Deployed: &report.Deployment{}, Details: []report.Detail{{Kind: "reason", Text: "receipt is stale: orders/app", Reason: reason.Parse("receipt is stale: orders/app")}}},
 	}}
-	prod := report.EnvironmentStatus{Name: "prod", Promotion: &report.PendingPromotion{Source: "dev"}, Units: []report.UnitOverview{
-		{Unit: "orders/app", LeftOut: true, Deployed: &report.Deployment{Release: report.ReleaseName{Version: "app:1"}}},
-		{Unit: "orders/smoke", LeftOut: true, Deployed: &report.Deployment{}},
-	}}
+	change := report.Change{Commit: name.Revision, Title: name.Subject,
+		Places: []report.Place{{Service: "orders", Environment: "dev", State: report.ChangeWaiting}}}
+	changes := report.Changes{Commits: []report.Change{change}, Environments: []string{"dev", "staging", "prod-eu", "prod-us"}}
+	for i, environment := range changes.Environments {
+		runs := []report.Change{change, change}[:2-i/3]
+		changes.Cells = append(changes.Cells, report.Cell{Service: "orders", Environment: environment, Runs: runs, Flag: report.FlagBehind})
+	}
 	s := Screen{Width: 100, Brief: true, Now: time.Now()}
 	rollback := report.ReleaseRow{Revision: name.Revision, Time: s.Now, State: report.ReleaseLive, Names: []report.ReleaseName{name, name},
 		Prefix: "rollback to ", Suffix: ": loses\norders"}
@@ -28,11 +31,8 @@ func TestReleaseNamesFitTheScreen(t *testing.T) {
 		{"history keeps the reason", s.Releases([]report.ReleaseRow{rollback}, false), `…": loses orders`},
 		{"control characters are escaped", s.render(s.status(dev)), `timeout\x1b[2J of`},
 		{"a wait names the failure", s.render(s.status(dev)), "waits for orders/app, which failed"},
-		{"two environments", s.Overview(report.Overview{dev, dev}), `aaaaaaaaaaaa "Raise the`},
-		{"four environments need a second line", s.Overview(report.Overview{dev, dev, dev, dev}), "FAILED\n              \"Raise the"},
-		{"a Unit without files", s.Overview(report.Overview{dev}), "orders/smoke  ran"},
-		{"a left-out Unit with another release", s.Overview(report.Overview{dev, prod}), "app:1 BEHIND\n"},
-		{"a left-out Unit with the same release", s.Overview(report.Overview{dev, prod}), " ran\n"},
+		{"shorter commits keep four environments in one table", s.Changes(changes, nil), "PROD-US\norders   aaaaaaa+aaaaaaa BEHIND"},
+		{"the title of a change is escaped", s.Changes(changes, nil), `timeout\x1b[2J of`},
 		{"a pipe keeps the version", Screen{}.Overview(report.Overview{dev}), "orders/app    old FAILED"},
 	} {
 		if !strings.Contains(c.got, c.want) {
