@@ -26,8 +26,8 @@ func newStatus(o *globalOptions) *cobra.Command {
 lock or a hold. It also lists the changes that are pushed and not deployed. NEXT
 names the command to run next.
 
-Without --environment it lists all environments, the deployed version of each
-Unit in each, and the changes that a promotion would bring. Flags such as
+Without --environment it shows what each service runs in each environment, and
+the merged changes that are not live yet, with their next steps. Flags such as
 --exit-code and --unit select the only environment if there is just one.
 
 Unit states affect the exit code only with --exit-code.`,
