@@ -253,6 +253,7 @@ func (c *company) judge(r ledger.Request, job ledger.Job) {
 	if err := c.ledger.Judge(r, job); err != nil {
 		c.T.Fatalf("violation: %v\n%s", err, c.Summary())
 	}
+	c.checkLive()
 }
 
 var versionText = regexp.MustCompile(`v\d+`)
