@@ -105,8 +105,8 @@ func (w *world) checkUnits(page reporttest.Page, environment string, changed []s
 		case says("deleted") && live != destroyed,
 			says("stays? deployed") && live == destroyed,
 			says("differs from Git") && live != tampered,
-			says("matches Git") && (live == tampered || w.isBroken(environment, unit)),
-			says(reporttest.Applied+"|is unchanged|matches Git") && !w.runsDesired(environment, unit):
+			says("matches (Git|its release)") && (live == tampered || w.isBroken(environment, unit)),
+			says(reporttest.Applied+"|is unchanged|matches (Git|its release)") && !w.runsDesired(environment, unit):
 			w.falsehood(page, "%s %q, but it runs %s", unit, page.Says[unit], live)
 		}
 	}
