@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -63,16 +64,26 @@ func TestOnlyChangesAddAComment(t *testing.T) {
 	t.Parallel()
 	removed := unaffected("dev")
 	removed.Units[0].DeleteWith = &remedy.Remedy{Operation: remedy.Delete}
+	promoted := func(u report.UnitResult) report.Run {
+		run := unaffected("dev")
+		u.Unit, u.Outcome = "a", report.Planned
+		run.NextPromotion = []report.UnitResult{u}
+		return run
+	}
 	for name, c := range map[string]struct {
 		run  report.Run
 		err  error
 		want int
 	}{
-		"no changes":     {run: unaffected("dev")},
-		"no Units":       {run: report.Run{Operation: "plan", Environment: "dev", Result: report.RunPlanned}},
-		"changes":        {run: planOf("dev", "a"), want: 1},
-		"a removed Unit": {run: removed, want: 1},
-		"a late failure": {run: unaffected("dev"), err: fmt.Errorf("a guard refuses it"), want: 1},
+		"no changes":                     {run: unaffected("dev")},
+		"no Units":                       {run: report.Run{Operation: "plan", Environment: "dev", Result: report.RunPlanned}},
+		"changes":                        {run: planOf("dev", "a"), want: 1},
+		"a removed Unit":                 {run: removed, want: 1},
+		"a script in the next promotion": {run: promoted(report.UnitResult{Forecast: &report.Forecast{Diff: "+ revision: " + strings.Repeat("a", 40)}})},
+		"a plan of the next promotion": {run: promoted(report.UnitResult{Forecast: &report.Forecast{}, TaskResult: report.TaskResult{PlanText: "+ a",
+			Changes: driver.Changes{Create: 1}}}), want: 1},
+		"a held promotion": {run: promoted(report.UnitResult{Forecast: &report.Forecast{Held: true}}), want: 1},
+		"a late failure":   {run: unaffected("dev"), err: fmt.Errorf("a guard refuses it"), want: 1},
 	} {
 		j := newPullRequestJob(t, forgetest.New(t), "dev", 10, onlyChanges)
 		j.server.AddIssue(forgetest.Issue{Number: 7, State: "open", Head: "feature", HeadSHA: fmt.Sprintf("%040d", 10)})

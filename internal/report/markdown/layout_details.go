@@ -123,6 +123,12 @@ func (l layout) details(u report.UnitResult, plan planView, share int) string {
 	return strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n")
 }
 
+// HasChangesToRead reports whether a Unit has a plan with changes, or a document that differs in more than digests.
+func HasChangesToRead(u report.UnitResult) bool {
+	editsDocument := u.Forecast != nil && u.Forecast.Diff != "" && !changesOnlyDigests(u.Forecast.Diff)
+	return editsDocument || (showsPlan(u) && !phrase.HidesEffects(u))
+}
+
 // showsPlan reports whether the Unit has a text of its tool that says more than that nothing changes.
 func showsPlan(u report.UnitResult) bool {
 	changesNothing := !u.Changes.Any() && u.Is(report.Planned, report.Applied)
