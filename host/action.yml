@@ -287,8 +287,9 @@ inputs:
   comment-mode:
     description: >-
       How to post the plan on a pull request: update edits one comment per environment, changes does so only for
-      affected environments, recreate replaces it with a new comment, and off posts nothing. Converge adds the outcome
-      after the merge. Needs pull-requests write. The job summary has the plan in any case.
+      affected environments, recreate replaces it with a new comment, and off posts nothing. After the merge, converge
+      adds the outcome, and converge and verify say where the change is live. Needs pull-requests write. The job summary
+      has the plan in any case.
     default: update
   plan-json:
     description: >-

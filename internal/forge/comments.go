@@ -1,10 +1,15 @@
 package forge
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"net/url"
+	"path"
+	"strconv"
+	"strings"
+	"time"
 
 	"github.com/google/go-github/v94/github"
 )
@@ -29,6 +34,22 @@ func (r *Repository) Comments(ctx context.Context, number int) ([]Comment, error
 			return true
 		})
 	return out, err
+}
+
+// CommentsSince lists the comments of all issues and pull requests that were written or edited since a time, by number. On GitHub, a
+// limit other than 0 keeps the most recently edited ones.
+func (r *Repository) CommentsSince(ctx context.Context, since time.Time, limit int) (map[int][]Comment, error) {
+	found, count := map[int][]Comment{}, 0
+	query := url.Values{"since": {since.UTC().Format(time.RFC3339)}, "sort": {"updated"}, "direction": {"desc"}}
+	err := list(ctx, r, "list recent comments", "issues/comments", query, (*github.IssueComment).GetID, func(c *github.IssueComment) bool {
+		page, _, _ := strings.Cut(c.GetHTMLURL(), "#") // Gitea gives the comment of a pull request no issue_url
+		if number, err := strconv.Atoi(path.Base(cmp.Or(c.GetIssueURL(), page))); err == nil {
+			found[number] = append(found[number], commentOf(c))
+		}
+		count++
+		return count != limit
+	})
+	return found, err
 }
 
 // CreateComment adds a comment. After a server error, it may still have been created.

@@ -23,9 +23,6 @@ type Deployment struct {
 	// Merged is the pull request whose merge started the workflow, if any.
 	Merged forge.Merge
 	Recent RecentCommits
-	// Changelog has the commits that promotions and rollbacks have moved. Promoted reports that the job has published a promotion first.
-	Changelog report.Changelog
-	Promoted  bool
 	// Reverted returns those of the Recent commits whose changes a later one has undone. It may fetch, so it is called only for an
 	// outcome about an earlier commit.
 	Reverted func() ([]string, error)
@@ -58,17 +55,11 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 	deployed.Run = n.Masked(deployed.Run)
 	d := &delivery{notifier: n, forge: repo, deployed: deployed, seen: map[int]bool{},
 		judge: judge{run: deployed.Run, by: n.runAt(deployed.Commit), selective: n.Selective}}
-	if err = d.announceChangelog(ctx); err == nil {
-		err = d.announce(ctx)
-	}
-	if err == nil {
+	if err = d.announce(ctx); err == nil {
 		err = d.foldOtherPlans(ctx)
 	}
 	if denied(err) {
 		return d.url, mayNotComment(err)
-	}
-	if err == nil && d.limited {
-		err = errLimited
 	}
 	return d.url, err
 }
@@ -82,7 +73,6 @@ type delivery struct {
 	seen     map[int]bool       // the pull requests that were already handled
 	threads  []*comments.Thread // those that it has posted on
 	url      string             // of the first comment that was posted
-	limited  bool               // a limit has left out pull requests of the changelog
 }
 
 // announce posts on the pull request whose merge started the run, then on earlier ones.
@@ -92,7 +82,7 @@ func (d *delivery) announce(ctx context.Context) error {
 	if err != nil {
 		return nil //nolint:nilerr // without the lookup, it is unknown whether any pull request needs the outcome
 	}
-	if pull.Number != 0 && !d.seen[pull.Number] {
+	if pull.Number != 0 {
 		d.seen[pull.Number] = true
 		if err := d.post(ctx, pull, deployed.Commit, true); err != nil {
 			return err

@@ -33,7 +33,7 @@ func (j judge) outcomeFor(comment comments.Status, started bool) (announcement, 
 	if comment.Scope.Units == nil {
 		return j.ofWholeRun(), j.reportsWholeRun(comment, started)
 	}
-	if len(comment.Scope.Units) == 0 && j.run.Promotion != nil { // only a promotion deploys the change, and its changelog says so
+	if len(comment.Scope.Units) == 0 && j.run.Promotion != nil { // only a promotion deploys the change, and the comment "Environments" says so
 		return announcement{}, false
 	}
 	own := changeOf(j.run, comment.Scope.Units)

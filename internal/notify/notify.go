@@ -1,4 +1,5 @@
-// Package notify reports runs on the forge: plan comments with their review records, deployment outcomes and drift issues.
+// Package notify reports runs on the forge: plan comments with their review records, deployment outcomes, the comment
+// "Environments" and drift issues.
 // It knows nothing about Action inputs or event payloads. The caller decides what to report, and whether an error fails the job.
 package notify
 

@@ -51,6 +51,11 @@ func TestWorkflowReleases(t *testing.T) {
 			t.Run("a hotfix", a.hotfix) &&
 			t.Run("a rollback", a.rollBackHotfix)
 	})
+	t.Run("a pull request says where it is live", func(t *testing.T) {
+		a := newServices(t, s, p, "tracked", map[string]string{"dev": "{}", "production": "{promotion: {allowedSources: [dev]}, policy: {promote: proven}}"})
+		a.gitopsctr(t, "create", "workflow")
+		_ = t.Run("the first release", a.firstRelease) && t.Run("a pull request and its merge", a.mergeBoth) && t.Run("until its rollback", a.followPullRequest)
+	})
 	t.Run("with the team's tests", func(t *testing.T) {
 		a := newServices(t, s, p, "tested", map[string]string{"dev": "{}", "production": "{}"})
 		// Each scenario starts where the previous one ended.
@@ -164,6 +169,28 @@ func (a adopter) mergeBoth(t *testing.T) {
 	a.merge(t, opened.Number)
 	a.wantJobs(t, routed+inDev)
 	a.wantVersions(t, "2 2", "1 1")
+}
+
+// followPullRequest reads the comment "Environments" of the first pull request after its merge, its promotion and a rollback.
+func (a adopter) followPullRequest(t *testing.T) {
+	lists := func(wanted ...string) {
+		t.Helper()
+		var all []issue
+		a.api(t, "GET", a.path("/issues/1/comments"), nil, &all)
+		if len(all) != 3 {
+			t.Fatalf("want two plans and the list of environments, got %+v", all)
+		}
+		t.Logf("the list of environments:\n%s", all[2].Body)
+		wants(t, "the list of environments", all[2].Body, wanted...)
+	}
+	lists("Live in `dev`; not yet in `production`", "| dev | ✅ live since", "the operation `promote`")
+	a.dispatch(t, planned+inProduction, "promote", "production")
+	a.wantVersions(t, "2 2", "2 2")
+	lists("Live in `dev` and `production`", "| production | ✅ live since")
+	a.dispatch(t, routed+inProduction, "rollback", "production", "service=orders", "reason=slow checkout", "revision=previous")
+	a.wantVersions(t, "2 2", "2 1")
+	lists("rolled back in `production`", "| Environment | `billing` | `orders` |", "UTC: slow checkout")
+	a.photograph(t, "environments", "/pulls/1")
 }
 
 func (a adopter) promoteTag(t *testing.T) {

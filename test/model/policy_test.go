@@ -122,7 +122,7 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 		"PushUnsavedState":   {call((*E).PushUnsavedState, unblock.StateRequest{Target: dev, Unit: "net"})},
 		// These neither publish nor open a driver session.
 		"CheckCandidate": nil, "EnvironmentBehind": nil, "EditedSince": nil, "Releases": nil, "ResolveDesired": nil, "RollbackTargets": nil, "Shards": nil,
-		"Changelog": nil, "OfferCancellations": nil, "Close": nil, "Complete": nil, "Redact": nil, "Init": nil, "CreateWorkflow": nil, "SourceCommit": nil,
+		"OfferCancellations": nil, "Close": nil, "Complete": nil, "Redact": nil, "Init": nil, "CreateWorkflow": nil, "SourceCommit": nil,
 		"UnfinishedByThisRun": nil,
 	}
 }

@@ -3,8 +3,6 @@ package stages
 import (
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
 // outcomes returns the comment with the outcome in an environment for each merged pull request, or "".
@@ -32,10 +30,6 @@ func (m *team) checkOutcomes(environment string, before []string, atStart map[st
 				m.falsehood(page, "%s was changed after the merge", unit)
 			}
 		}
-		if strings.Contains(page.Headline, "Rolled back") {
-			m.checkRolledBack(page, p, environment)
-			continue
-		}
 		worked := slices.Concat(m.changedSince(environment, atStart), m.page.Units("failed|blocked"))
 		if before[i] != "" && !slices.ContainsFunc(worked, p.reaches) {
 			m.falsehood(page, "a job that worked on %v replaced the outcome of the change %v", worked, p.versions)
@@ -46,16 +40,6 @@ func (m *team) checkOutcomes(environment string, before []string, atStart map[st
 			}
 		}
 	}
-}
-
-// checkRolledBack checks that an environment lacks some part of a pull request's change.
-func (m *team) checkRolledBack(page reporttest.Page, p pullRequest, environment string) {
-	for unit, version := range p.versions {
-		if m.live(environment, serviceOf(unit)) != version {
-			return
-		}
-	}
-	m.falsehood(page, "%s still runs the change %v", environment, p.versions)
 }
 
 // consumers are the Units that may run after a Unit of test.

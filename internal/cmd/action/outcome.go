@@ -8,7 +8,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
-	"github.com/gitopsctr/gitopsctr/internal/engine/deployedcommits"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -30,7 +29,7 @@ func (b *batch) postOutcomeOrDrift(ctx context.Context, req Request, done Result
 			b.note("the pull request does not say that the deployment was cancelled: " + err.Error())
 		}
 	case ctx.Err() != nil:
-	case b.postsOutcome(req) && (hasOutcome(done.Run) || len(done.Changelog.Entries) > 0):
+	case b.postsOutcome(req) && hasOutcome(done.Run):
 		b.postOutcome(ctx, req, done)
 	case req.DriftIssue && b.hasForge():
 		b.updateDriftIssue(ctx, req, done)
@@ -49,8 +48,7 @@ func (b *batch) deploymentOf(done Result) notify.Deployment {
 	e := b.event
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
 	d := notify.Deployment{Run: done.Run, Commit: e.SHA, Branch: branch, Pushed: e.Name == "push" && isBranch, Recent: done.Commits,
-		Reverted: done.Reverted, Edited: done.Edited, Changelog: done.Changelog}
-	d.Promoted = b.result != nil && b.result.Run.Operation == report.OpPromote
+		Reverted: done.Reverted, Edited: done.Edited}
 	if e.Closed && e.Proposal.Merged {
 		d.Merged = forge.Merge{Number: e.PullRequest, Head: e.Proposal.SHA}
 	}
@@ -78,9 +76,6 @@ func hasOutcome(run report.Run) bool {
 // maxDelivered limits the search for pull requests that one run delivered, in commits per branch.
 const maxDelivered = 30
 
-// maxMoved limits the commits that a promotion or rollback has moved, and whose pull requests are looked up.
-const maxMoved = 100
-
 // listCommits sets r.Commits to the recent commits that the run may have deployed. One run can deploy several merges, and postOutcome
 // uses the commits to find their pull requests. A failure is only a warning, because the deployment is done.
 func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
@@ -99,22 +94,6 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 	r.Commits.Source = list(r.Run.SourceRevision)
 	if r.Gated {
 		r.Commits.Desired = list(r.Run.DesiredBefore)
-	}
-}
-
-// readChangelog sets r.Changelog, if promotions or rollbacks may have moved commits. since is that of a deployedcommits.Request. A failure is only
-// a warning, because the deployment is done.
-func (r *Result) readChangelog(ctx context.Context, e *engine.Engine, since string) {
-	mayMove := r.Run.Promotion != nil || r.EverHeld
-	followsChange := since != "" && since != r.Run.DesiredRevision
-	hasNews := hasOutcome(r.Run) || followsChange
-	if !mayMove || !hasNews || ctx.Err() != nil {
-		return
-	}
-	var err error
-	if r.Changelog, err = e.Changelog(ctx, deployedcommits.Request{Run: r.Run, Since: since, Limit: maxMoved, Recent: maxDelivered}); err != nil {
-		problem := report.Explain("the pull requests of the promoted or restored releases could not be found").Quoting(err.Error())
-		r.Run.Problems = append(r.Run.Problems, problem.Problem(report.Warning))
 	}
 }
 

@@ -58,8 +58,6 @@ type Outcome struct {
 	OnHold bool
 	// Gated reports that a converge ran behind a change gate.
 	Gated bool
-	// EverHeld reports that the environment of a converge has a hold, or has had one. Only then can the converge follow or undo a rollback.
-	EverHeld bool
 	// Drift is the drift that remains after a repair, as a verify run; nil without a repair.
 	Drift *report.Run
 	// Repaired are the drifted Units that were reapplied.

@@ -12,8 +12,6 @@ type Scope struct {
 	Units []string
 	// Partial marks an outcome whose run may have left the changes of other pull requests undeployed.
 	Partial bool
-	// RolledBack marks a change that a rollback has taken out, until it is deployed again.
-	RolledBack bool
 }
 
 // maxUnitsSize limits the encoded Units, so that the marker fits in the reserve. A longer list is omitted.
@@ -27,13 +25,10 @@ func (s Scope) addTo(values url.Values) {
 	if s.Partial {
 		values.Set("partial", "true")
 	}
-	if s.RolledBack {
-		values.Set("rolled-back", "true")
-	}
 }
 
 func scopeOf(values url.Values) Scope {
-	s := Scope{Partial: values.Has("partial"), RolledBack: values.Has("rolled-back")}
+	s := Scope{Partial: values.Has("partial")}
 	if values.Has("units") {
 		s.Units = append([]string{}, strings.Fields(values.Get("units"))...)
 	}

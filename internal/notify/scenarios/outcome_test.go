@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -27,8 +28,9 @@ const retries = "set dev spec.policy.afterFailure retry; push; "
 //	review               plan and merge the last candidate as the next pull request
 //	job [INPUT...]       run the job of the last merge; form starts a manual run, and rerun N repeats the job of a pull request
 //	says N TEXT          assert a part of the headline of a pull request; shows and hides assert the text above its plan
+//	lists N TEXT         assert a part of its comment "Environments", or "nothing" for a pull request without one
 var stories = map[string]string{
-	"a retry":  failedApp + "mend dev/app; form; says 1 succeeded; live dev/app v2 input=v1",
+	"a retry":  failedApp + "mend dev/app; form; says 1 succeeded; lists 1 nothing; live dev/app v2 input=v1",
 	"a re-run": failedApp + "mend dev/app; rerun 1; says 1 succeeded; live dev/app v2 input=v1",
 	"a repair": failedApp + "mend dev/app; release app v3; land; says 1 succeeded; says 2 succeeded; live dev/app v3 input=v1",
 	"a repair of an added line": "write modules/app/release a\\n; deploy dev; write modules/app/release a\\nb\\n; break dev/app; land; says 1 failed" +
@@ -56,11 +58,11 @@ var stories = map[string]string{
 	"a revert before any job": "release app v2; propose; accept; release app v1; release web v2; land; says 1 Plan for; says 2 succeeded",
 	"a change that returns":   retries + failedApp + "mend dev/app; release app v1; push; release app v2; land; says 1 succeeded; live dev/app v2 input=v1",
 	"a rollback": "mark good desired/dev; " + failedApp + "mend dev/app; rollback -e dev --unit app --to ${good} --reason broken --yes" +
-		"; form; live dev/app v1 input=v1; says 1 Rolled back in `dev`; lift-hold -e dev; form; says 1 succeeded",
+		"; form; live dev/app v1 input=v1; lists 1 Rolled back in `dev`; lift-hold -e dev; form; says 1 succeeded; lists 1 Live in `dev`",
 
 	"a rollback behind a newer change": "deploy dev; mark good desired/dev; var dev/web size 2; land" +
-		"; release app v2; land; rollback -e dev --unit web --to ${good} --reason slow --yes; form; says 1 Rolled back; says 2 succeeded" +
-		"; lift-hold -e dev; break dev/web; form; says 1 failed: `web`; mend dev/web; form; says 1 succeeded; live dev/web v1 size=2",
+		"; release app v2; land; rollback -e dev --unit web --to ${good} --reason slow --yes; form; lists 1 Rolled back; says 2 succeeded" +
+		"; lift-hold -e dev; break dev/web; form; lists 1 Failed in `dev`; mend dev/web; form; lists 1 Live in `dev`; live dev/web v1 size=2",
 	"a partial run beside a change that returns": "deploy dev; mark good desired/dev; var dev/db size 2; land" +
 		"; rollback -e dev --unit db --to ${good} --reason slow --yes; form; lift-hold -e dev; form; says 1 succeeded" +
 		"; release app v2; release web v2; land units=app; live dev/web v1; says 2 is incomplete",
@@ -145,11 +147,11 @@ func (r *repository) do(step string) {
 		r.generatedJob(inputs)
 	case "approve":
 		r.do("run converge approve=" + approvalCode.FindString(r.Summary()))
-	case "propose-fix":
-		r.proposeFix(len(inputs) > 0)
-	case "replan":
-		r.pulls--
-		r.plan("main", "fix", r.Revision("HEAD"), nil)
+	case "night":
+		r.runs++
+		r.job("schedule", nil, r.runs, 1, append(inputs, "operation=verify"))
+	case "lists":
+		r.assertListed(r.number(inputs[0]), strings.Join(inputs[1:], " "))
 	case "uncommented":
 		if comments := r.forge.Comments(r.number(inputs[0])); len(comments) > 0 {
 			r.T.Fatalf("want no comment, got %v", comments)
@@ -227,8 +229,24 @@ func (r *repository) number(word string) int {
 	return number
 }
 
+func isList(c forgetest.Comment) bool {
+	return strings.HasPrefix(c.Body, "<!-- gitopsctr:environments ")
+}
+
+func (r *repository) assertListed(number int, want string) {
+	got := "nothing"
+	for _, c := range r.forge.Comments(number) {
+		if isList(c) {
+			got = c.Body
+		}
+	}
+	if !strings.Contains(got, want) {
+		r.T.Fatalf("want that #%d lists %q, got:\n%s\nafter:\n%s", number, want, got, r.Output())
+	}
+}
+
 func (r *repository) assert(verb string, number int, want string) {
-	comments := r.forge.Comments(number)
+	comments := slices.DeleteFunc(r.forge.Comments(number), isList)
 	if len(comments) != 1 {
 		r.T.Fatalf("want one comment on #%d, got %v after:\n%s", number, comments, r.Output())
 	}

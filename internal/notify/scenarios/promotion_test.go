@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"net/http"
 	"regexp"
 	"strings"
 	"testing"
@@ -15,58 +16,54 @@ const (
 	// merge plans the edits for prod, merges them and deploys dev.
 	merge = "; propose; accept; deploy dev; "
 	// inProd promotes the pull request 1, which changes app.
-	inProd   = "release app v2" + merge + "run promote; says 1 Promotion to `prod` succeeded; "
+	inProd   = "release app v2" + merge + "run promote; lists 1 " + live + "; "
 	rollBack = "run rollback unit=app revision=${first} reason=slow; "
+
+	live       = "Live in `dev` and `prod`"
+	waiting    = "not yet in `prod`"
+	failed     = "failed in `prod`"
+	rolledBack = "rolled back in `prod`"
 )
 
 // promotionStories are like stories, but about prod. They have more steps:
 //
 //	run OPERATION [FIELD=VALUE...]  run the jobs of an operation of the generated workflow's form
+//	night [INPUT...]                run a drift check
 //	approve                         run a converge with the approval code of the last page
-//	propose-fix [later]             push the branch fix, and plan an open pull request for it, or for a later commit
-//	replan                          plan that pull request again, with the checkout's commit
 //	rebase N UNIT...                plan and merge a pull request with N commits for each Unit, and then two for the README
 //	uncommented N                   assert that a pull request has no comment
 var promotionStories = map[string]string{
 	"a promotion": "release app v2" + merge + "says 1 Next promotion; release web v2; propose; accept; run promote; live prod/app v2" +
-		"; says 1 Promotion to `prod` succeeded: 1 Unit was deployed; says 2 Next promotion; deploy dev; run promote; says 2 succeeded",
-	"one service": "release app v2" + merge + "release web v2" + merge + "run promote unit=web; says 1 Next promotion; says 2 succeeded",
-	"a change of two services": "release app v2; release web v2" + merge + "run promote unit=web; says 1 left out `app`" +
-		"; var prod/app size 2; push; promote -e prod --settings --unit app --yes; run converge; says 1 left out `app`; run promote; says 1 succeeded",
-	"a document":       "var prod/app size 2" + merge + "var dev/app size 3" + merge + "run promote; says 1 succeeded; says 2 no changes",
-	"a policy":         "set prod spec.policy.destroy approve" + merge + "release app v2; deploy dev; run promote; says 1 no changes",
-	"a new Stack":      "stack dev/shop; stack prod/shop" + merge + "run promote; says 1 succeeded; release shop v2" + merge + "run promote; says 2 succeeded",
-	"an image":         "image dev/build app; deploy dev; " + promotedImage + "; push; run promote; release build v2" + merge + "run promote; says 1 succeeded",
-	"no plan":          "release app v2; propose unplanned; accept; deploy dev; run promote; live prod/app v2; uncommented 1",
-	"a revert":         "write modules/app/release a\\n" + merge + "release app v1" + merge + "release app v3" + merge + "run promote; says 1 Next promotion; says 3 succeeded",
-	"a later failure":  inProd + "release app v3" + merge + "break prod/app; run promote; says 1 succeeded; says 2 failed: `app`",
-	"a retry":          "release app v2" + merge + "break prod/app; run promote; says 1 failed: `app`; mend prod/app; run converge; says 1 succeeded",
-	"a push elsewhere": "release web v2; deploy dev; promote -e prod --yes; release app v2; propose; accept; job; live prod/web v2; says 1 next promotion",
-	"a failed consumer": "unit dev/smoke app; unit prod/smoke app; deploy dev; promote -e prod --converge --yes; release app v2" + merge +
-		"break prod/smoke; run promote; says 1 failed: `smoke`; mend prod/smoke; run converge; says 1 succeeded",
+		"; lists 1 " + live + "; lists 1 | prod | ✅ live since; lists 2 waits for `dev`; deploy dev; run promote; lists 2 " + live,
+	"one service": "release app v2" + merge + "release web v2" + merge + "run promote unit=web; lists 1 --unit app --converge; lists 2 " + live,
+	"a change of two services": "release app v2; release web v2" + merge + "run promote unit=web; lists 1 " + waiting +
+		"; lists 1 | Environment | `app` | `web` |; run promote; lists 1 " + live,
+	"a document": "var prod/app size 2" + merge + "run promote; lists 1 | dev | not affected |; lists 1 Live in `prod`",
+	"a policy":   "set prod spec.policy.destroy approve" + merge + "release app v2; deploy dev; run promote; says 1 no changes; lists 1 nothing",
+	"an image":   "image dev/build app; deploy dev; " + promotedImage + "; push; run promote; release build v2" + merge + "run promote; lists 1 " + live,
+	"no plan":    "release app v2; propose unplanned; accept; deploy dev; run promote; live prod/app v2; uncommented 1",
+	"a revert": "write modules/app/release a\\n" + merge + "release app v1" + merge + "release app v3" + merge +
+		"run promote; lists 1 Reverted in `dev` and `prod`; lists 3 " + live,
+	"a later failure": inProd + "release app v3" + merge + "break prod/app; run promote; lists 1 " + live + "; lists 2 " + failed,
+	"a retry":         "release app v2" + merge + "break prod/app; run promote; lists 1 " + failed + "; mend prod/app; run converge; lists 1 " + live,
 	"a promotion that is not proven": "set prod spec.policy {changesBy: promotion}; push; release app v2; var prod/web size 2" + merge +
-		"run promote; says 1 succeeded: 2 Units were deployed; run rollback unit=web revision=${first} reason=slow; says 1 does not run in `web`",
-	"a change gate": "release app v2" + merge + "set prod spec.changeGate pullRequest; push; promote -e prod --yes; merge prod; run converge" +
-		"; says 1 Deployment to `prod` succeeded",
-	"rebase merges": strings.Repeat("rebase 1 app; ", 4) + "deploy dev; run promote; says 1 succeeded; says 2 succeeded; says 4 succeeded" +
-		"; omits API requests; " + rollBack + "says 1 Rolled back; says 4 Rolled back",
-	"a rebase of many commits": "rebase 1 web app; rebase 35 app; deploy dev; run promote unit=app; says 1 left out `web`; says 2 succeeded; omits API requests",
-	"too many commits":         "rebase 1 app; rebase 100 app; deploy dev; run promote; says 2 succeeded; prints share of API requests",
-	"a hotfix": "propose-fix; says 1 Next promotion; run promote unit=app revision=fix; says 1 blocked; approve; live prod/app fixed" +
-		"; says 1 succeeded; " + rollBack + "says 1 Rolled back",
-	"a hotfix whose pull request goes on": "propose-fix; run promote unit=app revision=fix; approve; says 1 succeeded" +
-		"; checkout fix; release app better; push; replan; says 1 Next promotion; hides 1 succeeded",
-	"a hotfix whose pull request has more": "propose-fix later; run promote unit=app revision=fix; approve; live prod/app fixed; says 1 Next promotion",
+		"run promote; lists 1 " + live + "; run rollback unit=web revision=${first} reason=slow; lists 1 " + rolledBack,
+	"a change gate": "release app v2" + merge + "set prod spec.changeGate pullRequest; push; promote -e prod --yes; night" +
+		"; lists 1 review and merge; merge prod; run converge; lists 1 " + live,
+	"rebase merges": strings.Repeat("rebase 1 app; ", 4) + "deploy dev; run promote; lists 1 " + live + "; lists 4 " + live + "; " + rollBack +
+		"lists 1 " + rolledBack + "; lists 4 " + rolledBack,
+	"a rebase after a direct push": "release web v2; push; rebase 3 app; rebase 1 web app; deploy dev; run promote unit=app; lists 1 " + live +
+		"; lists 2 " + waiting,
+	"a hotfix that is merged later": "checkout fix main; release app fixed; push; checkout main; run promote unit=app revision=fix; approve" +
+		"; release app fixed; propose; accept; night; lists 1 Live in `prod`",
 
-	"a rollback": inProd + "release web v2" + merge + "run promote; " + rollBack + "live prod/app v1; says 2 succeeded" +
-		"; says 1 Rolled back in `prod`: this change does not run in `app`; shows 1 slow" +
-		"; lift-hold -e prod; run promote unit=app; live prod/app v2; says 1 succeeded",
-	"a rollback of a failure":  "release app v2" + merge + "break prod/app; run promote; mend prod/app; " + rollBack + "says 1 Rolled back",
-	"a rollback of a document": "var prod/app size 2" + merge + "run promote; " + rollBack + "says 1 Rolled back",
-	"a failed rollback":        inProd + "break prod/app; " + rollBack + "says 1 succeeded; mend prod/app; run converge; says 1 Rolled back",
-	"a rollback by hand": "release app v2" + merge + "break prod/app; run promote; mend prod/app" +
-		"; rollback -e prod --unit app --to ${first} --reason slow --converge --yes; lift-hold -e prod" +
-		"; var prod/app size 2; push; promote -e prod --settings --yes; run converge; live prod/app v1 size=2; says 1 failed",
+	"a rollback": inProd + "release web v2" + merge + "run promote; " + rollBack + "live prod/app v1; lists 2 " + live + "; lists 1 " + rolledBack +
+		"; lists 1 UTC: slow; lift-hold -e prod; run promote unit=app; live prod/app v2; lists 1 " + live,
+	"a rollback of a failure": "release app v2" + merge + "break prod/app; run promote; mend prod/app; " + rollBack + "lists 1 " + rolledBack,
+	"a failed rollback":       inProd + "break prod/app; " + rollBack + "lists 1 " + live + "; mend prod/app; run converge; lists 1 " + rolledBack,
+	"a rollback from a terminal": inProd + "rollback -e prod --unit app --to ${first} --reason slow --converge --yes; night comment-mode=off" +
+		"; lists 1 " + live + "; night; lists 1 " + rolledBack,
+	"a hold": "hold -e prod --reason audit; release app v2" + merge + "night; lists 1 on hold in `prod`; lists 1 UTC: audit",
 }
 
 const promotedImage = "var prod/app image {fromPromotion: {unit: app, pointer: /terraform/variables/image}}"
@@ -79,9 +76,6 @@ func TestPullRequestSaysWhereItsChangeRuns(t *testing.T) {
 		deploy dev; promote -e prod --converge --yes; mark first desired/prod`)
 	for name, story := range promotionStories {
 		t.Run(name, func(t *testing.T) {
-			if name == "too many commits" {
-				hosttest.Full(t)
-			}
 			t.Parallel()
 			r := &repository{World: start.Fork(t), forge: forgetest.New(t), runOf: map[int]int{}, environment: "prod"}
 			for step := range strings.SplitSeq(story, "; ") {
@@ -92,6 +86,28 @@ func TestPullRequestSaysWhereItsChangeRuns(t *testing.T) {
 				r.do(strings.ReplaceAll(step, "${first}", r.Revision("first")))
 			}
 		})
+	}
+}
+
+// A terminal deploys prod while a job writes that the change waits for it.
+func TestJobRepeatsItsUpdateIfABranchHasMoved(t *testing.T) {
+	hosttest.Long(t)
+	t.Setenv("PATH", "")
+	r := &repository{World: enginetest.New(t), forge: forgetest.New(t), runOf: map[int]int{}, environment: "prod"}
+	r.Do("unit dev/app; unit prod/app; set prod spec.policy {promote: proven}; ship; mark desired desired/prod; mark observed observed/prod; release app v2")
+	r.do("propose")
+	r.Do("ship")
+	released := r.Remote.Branches()
+	r.Do("branch desired/prod desired; branch observed/prod observed")
+	r.forge.Fail(forgetest.Failure{Method: http.MethodPost, Path: "/1/comments", Before: func(*forgetest.Server) {
+		for _, branch := range []string{"gitopsctr/desired/prod", "gitopsctr/observed/prod"} {
+			r.Remote.SetBranch(branch, released[branch])
+		}
+	}})
+	r.do("night")
+	r.do("lists 1 " + live)
+	if list := r.forge.Comments(1)[1]; len(list.Editors) != 1 {
+		t.Errorf("want a comment that was corrected once, got %+v", list)
 	}
 }
 
@@ -110,17 +126,6 @@ func (r *repository) generatedJob(words []string) {
 		r.EventJob(payload, variables, append(inputs, "plan=true")...)
 	}
 	r.EventJob(payload, variables, append(inputs, fmt.Sprint("environment=", r.environment))...)
-}
-
-func (r *repository) proposeFix(hasLaterCommit bool) {
-	r.Do("checkout fix main; release app fixed; push")
-	if hasLaterCommit {
-		r.Do("checkout more fix; release app better; push")
-	}
-	head := r.Revision("HEAD")
-	r.plan("main", "fix", head, nil)
-	r.forge.AddIssue(forgetest.Issue{Number: r.pulls, State: "open", Head: "fix", HeadSHA: head, Base: "main"})
-	r.Do("checkout main")
 }
 
 func (r *repository) mergeByRebase(commits int, units []string) {
