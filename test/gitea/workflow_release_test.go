@@ -183,7 +183,7 @@ func (a adopter) followPullRequest(t *testing.T) {
 		t.Logf("the list of environments:\n%s", all[2].Body)
 		wants(t, "the list of environments", all[2].Body, wanted...)
 	}
-	lists("Live in `dev`; not yet in `production`", "| dev | ✅ live since", "the operation `promote`")
+	lists("Live in `dev`; not yet in `production`", "| dev | ✅ live since", "`service` set to `billing,orders`, and then with `promote`")
 	a.dispatch(t, planned+inProduction, "promote", "production")
 	a.wantVersions(t, "2 2", "2 2")
 	lists("Live in `dev` and `production`", "| production | ✅ live since")
