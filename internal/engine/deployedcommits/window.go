@@ -92,13 +92,22 @@ func (w *window) editsOf(ctx context.Context, file string, positions []int) (edi
 		if err != nil {
 			return nil, err
 		}
-		e := edit{at: at, before: value{id: before.BlobID(file)}, after: value{id: after.BlobID(file)}}
+		e := edit{at: at, before: value{id: fileID(before, file)}, after: value{id: fileID(after, file)}}
 		if len(positions) > 1 { // a single edit has no opposite
 			e.lines = w.weigh(after, file) - w.weigh(before, file)
 		}
 		edits = append(edits, e)
 	}
 	return edits, nil
+}
+
+// fileID identifies the content and the mode of a file, or returns "" for a missing one.
+func fileID(commit *gitstate.Snapshot, file string) string {
+	info, err := commit.Lstat(file)
+	if err != nil || info.IsDir() {
+		return commit.BlobID(file)
+	}
+	return commit.BlobID(file) + info.Mode().String()
 }
 
 // weigh returns the sum of the hashes of a file's lines. Two edits thus have opposite differences if one removes the lines that the other
@@ -153,9 +162,9 @@ func (w *window) hasEdits(ctx context.Context, revision, file string, edits []ed
 	if err != nil {
 		return nil, err
 	}
-	blob := commit.BlobID(file)
-	has := upToLast(edits, func(e edit) bool { return e.after.id == blob })
-	if has[0] || blob == edits[0].before.id {
+	id := fileID(commit, file)
+	has := upToLast(edits, func(e edit) bool { return e.after.id == id })
+	if has[0] || id == edits[0].before.id {
 		return has, nil
 	}
 	l, err := w.lineageOf(ctx, revision)
@@ -167,18 +176,35 @@ func (w *window) hasEdits(ctx context.Context, revision, file string, edits []ed
 		if !slices.Contains(c.Paths, file) {
 			continue
 		}
+		if first, last, isPick := w.pickedBy(c); isPick {
+			for i, e := range edits {
+				has[i] = has[i] || (first <= e.at && e.at <= last)
+			}
+			continue
+		}
 		// A hotfix may need several commits for one edit.
 		for _, from := range slices.Compact([]string{c.Parent, l.side[len(l.side)-1].Parent}) {
 			repeated, err := w.repeatedBy(ctx, history.CommitRange{From: from, To: c.Revision}, file, edits, l.base)
 			if err != nil {
 				return nil, err
 			}
-			for i, e := range edits {
-				has[i] = has[i] || repeated[i] || c.PickedFrom == w.log[e.at].Revision
+			for i := range edits {
+				has[i] = has[i] || repeated[i]
 			}
 		}
 	}
 	return has, nil
+}
+
+// pickedBy returns the positions of the commits that a pick or a fix pick repeats, if they are in the window. That is more exact than a
+// comparison of lines, which another commit may have added elsewhere in the file.
+func (w *window) pickedBy(c gitstate.LogEntry) (first, last int, found bool) {
+	last, found = w.positions[c.Original()]
+	if c.Fix.IsZero() {
+		return last, last, found
+	}
+	first = slices.IndexFunc(w.log, func(other gitstate.LogEntry) bool { return other.Parent == c.Fix.Since })
+	return first, last, found && first >= 0
 }
 
 // repeatedBy reports which of the edits of a file after the position base a change makes too, alone or together with their neighbours.
