@@ -137,7 +137,9 @@ type causeFinder struct {
 
 // explain returns the place of a Unit that lacks the commit at a position, with its cause.
 func (f *causeFinder) explain(ctx context.Context, p report.Place, u *unit, at int, service selection.Service) report.Place {
-	if p.Released = u.judge(ctx, u.desired())[at].state.Runs(); p.Released {
+	freezing := f.view.Origins().Freezing([]string{u.name})
+	keepsArtifacts := len(freezing) > 0 && u.running(ctx).document == u.desired().document // whatever its producers have built since
+	if p.Released = !keepsArtifacts && u.judge(ctx, u.desired())[at].state.Runs(); p.Released {
 		for _, name := range append([]string{u.name}, service.Units...) {
 			if history.RunFailureOf(f.view.State, name) == history.NoRunFailure {
 				continue
@@ -159,7 +161,7 @@ func (f *causeFinder) explain(ctx context.Context, p report.Place, u *unit, at i
 			return p
 		}
 	}
-	if freezing := f.view.Origins().Freezing([]string{u.name}); len(freezing) > 0 {
+	if len(freezing) > 0 {
 		h := freezing[len(freezing)-1]
 		p.State, p.Time, p.By, p.Reason = report.ChangeHeld, h.At.UTC(), h.By, h.Reason
 	}
@@ -220,7 +222,8 @@ func (a *Answer) Runs(ctx context.Context, environment, service string, units []
 		}
 		code = append(code, files.Inputs.At(l.side[len(l.side)-1].Parent))
 		if commits, _ := (sourceenv.Reader{Store: a.store}).Lacking(ctx, files.Content(a.files), a.Revision); commits != "" {
-			unmerged = []report.Change{{Commit: files.Revision()}}
+			fix := lists.Find(l.side, func(c gitstate.LogEntry) bool { return c.PickedFrom == "" }) // settings may follow it
+			unmerged = []report.Change{{Commit: cmp.Or(fix, &l.side[0]).Original()}}
 		}
 	}
 	if len(upTo) == 0 {

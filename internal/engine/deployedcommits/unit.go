@@ -193,7 +193,8 @@ func (u *unit) running(ctx context.Context) version {
 
 // isAheadOf reports whether a producer may have a document whose Artifacts the Unit has not read.
 func (u *unit) isAheadOf(producer string) bool {
-	return slices.ContainsFunc([]string{producer, u.name}, func(name string) bool {
+	isFrozen := len(u.view.Origins().Freezing([]string{u.name})) > 0 // it then counts as clean
+	return isFrozen || slices.ContainsFunc([]string{producer, u.name}, func(name string) bool {
 		status, err := u.view.State.Status(name)
 		return err != nil || status.Condition != observed.Clean
 	})
