@@ -163,13 +163,18 @@ func (d *documents) of(env string) *declared {
 	}
 	tree := d.tree
 	if d.roots != nil {
-		var others []string
+		var others, wanted []string
 		for _, dir := range rootDirectories(view.Project, env) {
-			files, _ := authored.ByName(tree, dir) // Read reports the error
-			maps.DeleteFunc(files, func(name, _ string) bool { return slices.Contains(d.roots, name) })
-			others = slices.AppendSeq(others, maps.Values(files))
+			places, _ := authored.Places(tree, dir) // Read reports the error
+			for name, place := range places {
+				if slices.Contains(d.roots, name) {
+					wanted = append(wanted, place.File)
+				}
+				others = append(others, place.File)
+			}
 		}
-		tree = tree.Without(others...)
+		isWanted := func(file string) bool { return slices.Contains(wanted, file) } // listed Stacks share the file of their Environment
+		tree = tree.Without(slices.DeleteFunc(lists.Union(others), isWanted)...)
 	}
 	found.Authored = environment.AuthoredReader{Tree: tree, Project: view.Project, Stored: view.State.Roots.All}.Read(found.configuration)
 	for _, u := range found.Units {
