@@ -95,7 +95,12 @@ func (t *Tracker) withNextSteps(ctx context.Context, c report.Change) report.Cha
 func (t *Tracker) withNextStep(ctx context.Context, c report.Change, p report.Place) report.Place {
 	view := t.views[p.Environment]
 	if p.Lacks == report.RemovedUnit {
-		if deletion := undeclared.Find(ctx, t.reader.Environments, view, nil).Deletion(ctx, p.Units[0]); deletion != nil {
+		// The change proves the removal, which no promotion brings. A Unit that was renamed gets no mark.
+		results := []report.UnitResult{{Unit: p.Units[0]}}
+		if files, err := undeclared.UnitFiles(t.reader.Environments, view.Scope); err == nil {
+			undeclared.MarkUnauthored(results, view.State, view.Environment, undeclared.Authored(ctx, t.reader.Environments, view, files))
+		}
+		if deletion := results[0].DeleteWith; deletion != nil {
 			return p.Advising(deletion)
 		}
 	}
