@@ -21,8 +21,8 @@ type Content struct {
 	Authored time.Time
 }
 
-// LinkTo precedes the target of a symbolic link in Content.Files.
-const LinkTo = "symbolic link to "
+// In Content.Files, LinkTo precedes the target of a symbolic link, and Executable the text of an executable file.
+const LinkTo, Executable = "symbolic link to ", "executable file with "
 
 // Read returns the content of a commit.
 func (s *Server) Read(revision string) (Content, error) {
@@ -44,6 +44,9 @@ func (s *Server) Read(revision string) (Content, error) {
 		c.Files[f.Name], err = f.Contents()
 		if f.Mode == filemode.Symlink {
 			c.Files[f.Name] = LinkTo + c.Files[f.Name]
+		}
+		if f.Mode == filemode.Executable {
+			c.Files[f.Name] = Executable + c.Files[f.Name]
 		}
 		return err
 	})
@@ -84,6 +87,8 @@ func (s *Server) storeTree(files map[string]string) (plumbing.Hash, error) {
 		mode := filemode.Regular
 		if target, isLink := strings.CutPrefix(text, LinkTo); isLink {
 			mode, text = filemode.Symlink, target
+		} else if script, isExecutable := strings.CutPrefix(text, Executable); isExecutable {
+			mode, text = filemode.Executable, script
 		}
 		id, err := s.storeBlob(text)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -16,6 +17,8 @@ import (
 //
 //	is TITLE ENV/SERVICE=STATE...  assert all places of a commit; an underscore stands for a space
 //	follow TITLE ENV/SERVICE       run the command of a place
+//	cell-names REVISION            assert that a cell of the last output adds that commit
+//	template-of NAME               add the template of a service, without a Stack
 //	pad N                          commit N edits of the README
 var steps = map[string]enginetest.Step{
 	"is": func(w *enginetest.World, args string) {
@@ -37,6 +40,9 @@ var steps = map[string]enginetest.Step{
 		}
 		w.Do(strings.TrimPrefix(places[i].Command, "gitopsctr ") + " --yes")
 	},
+	"cell-names": func(w *enginetest.World, revision string) { w.Do("prints +" + report.Abbreviate(w.Revision(revision))) },
+	"template-of": enginetest.Macro("stack dev/$1; remove dev/$1; copy template deployment/stack-templates/$1.yaml" +
+		"; set deployment/stack-templates/$1.yaml metadata.name $1"),
 	"pad": func(w *enginetest.World, count string) {
 		var n int
 		_, err := fmt.Sscan(count, &n)
@@ -150,6 +156,70 @@ func TestStatesOfStacks(t *testing.T) {
 			"; is Code dev/orders=failed prod/orders=waiting",
 		"a new Stack": "stack dev/mail; stack prod/mail; commit New; deploy dev; is New dev/mail=live prod/mail=waiting; follow New prod/mail" +
 			"; is New dev/mail=live prod/mail=live",
+	})
+}
+
+func TestStatesOfListedStacks(t *testing.T) {
+	const (
+		orders   = "deployment/stack-templates/orders.yaml"
+		ofProd   = "deployment/environments/prod/stack-templates/orders.yaml"
+		override = "set dev/orders spec.overrides.api.terraform.variables.size "
+		size     = "set " + orders + " spec.unitTemplates.api.spec.terraform.variables.size "
+	)
+	stories(t, `template-of orders; template-of billing; template-of mail; set prod spec.policy.promote proven
+		set dev spec.stacks [orders, billing]; set prod spec.stacks [orders, billing]; ship`, map[string]string{
+		"a template": size + "2; commit Size; deploy dev; is Size dev/orders=live prod/orders=waiting; follow Size prod/orders" +
+			"; is Size dev/orders=live prod/orders=live",
+		"a parameter": "set " + orders + " spec.parameters [{name: size, type: string, default: s}]; " + size + `"${{ parameters.size }}"; ship` +
+			"; set prod spec.parameters {size: m}; commit Size; push; is Size prod/orders=waiting; follow Size prod/orders; is Size prod/orders=live",
+		"a new name": "set dev spec.stacks [orders, billing, mail]; set prod spec.stacks [orders, billing, mail]; commit New; deploy dev" +
+			"; is New dev/mail=live prod/mail=waiting; follow New prod/mail; is New dev/mail=live prod/mail=live",
+		"a renamed Unit is not to be deleted": "unit dev/app; unit prod/app; ship; rename prod/app site; commit Rename; push; status -o json; omits delete",
+		"a removed name": "set prod spec.stacks [orders]; commit Remove; push; is Remove prod/billing=waiting; follow Remove prod/billing" +
+			"; follow Remove prod/billing; is Remove prod/billing=live",
+		"a move to a document": "set dev spec.stacks [billing]; stack dev/orders; set dev/orders spec {template: orders}; commit Move; push; is Move",
+		"a promoted value of a Stack document": "set dev spec.stacks [billing]; stack dev/orders; set dev/orders spec {template: orders}; " + override + "1" +
+			"; copy " + orders + " " + ofProd + "; set " + ofProd + " spec.unitTemplates.api.spec.terraform.variables.size {fromPromotion: {}}; ship; " +
+			override + "2; commit Size; deploy dev; is Size dev/orders=live prod/orders=waiting",
+	})
+}
+
+func TestStatesOfARange(t *testing.T) {
+	const notes = "write modules/app/notes "
+	ship := func(commits string) string {
+		return "; push; promote -e prod --unit app --converge --yes --hotfix " + commits
+	}
+	stories(t, directUnits+"; release app v2; commit Coupons (#7); ship", map[string]string{
+		"a merged fix": notes + `A\nb\nc\nd\ne\n; commit Work; ` + notes + `A\nb\nc\nd\nE\n; commit Fix (#9); deploy dev` + ship("HEAD^..HEAD") +
+			"; is Work " + inDevOnly + "; terminal none status; prints ¶app #9 … #7+#9 … BEHIND¶; omits Fix",
+		"several commits": "release app v3; commit Work; " + notes + `a\nb\nc\nd\nx\n; commit Try; ` + notes + `a\nb\nc\nd\nE\n; commit Fix; deploy dev` +
+			ship("HEAD~2..HEAD") + "; is Work " + inDevOnly + "; is Try " + inBoth + "; is Fix " + inBoth,
+		"the same line in another place": notes + `on\na\nb\nc\nd\ne\n; commit Work; ` + notes + `on\na\nb\nc\nd\non\ne\n; commit Fix; deploy dev` +
+			ship("HEAD^..HEAD") + "; is Fix " + inBoth + "; is Work " + inDevOnly,
+		"a branch that is squashed later": "release app v3; commit Work (#8); deploy dev; checkout urgent main; " + notes + "x; finish Draft; mark fix urgent" +
+			ship("main..urgent") + "; terminal none status; cell-names fix; " + notes + "x; commit Fix (#9); deploy dev; terminal none status" +
+			"; prints ¶app #9 … #7+#9 … BEHIND¶",
+		"a document": "var prod/app disk 9; commit Disk; set prod/app spec.source.inputs ['**/*']; commit Fix" + ship("HEAD^..HEAD") +
+			"; is Fix prod/app=live; is Disk prod/app=waiting",
+	})
+}
+
+func TestChangeThatHasNotArrived(t *testing.T) {
+	const image = "image dev/build app; deploy dev; "
+	stories(t, directUnits, map[string]string{
+		"only the image is built": image + "release build v2; commit Code; push; converge -e dev --unit build --yes; is Code dev/app=waiting",
+		"its reader is held": image + "hold -e dev --unit app --reason audit; release build v2; commit Code; deploy dev; is Code dev/app=held" +
+			"; lift-hold -e dev; is Code dev/app=waiting; deploy dev; is Code dev/app=live",
+		"its build fails":    image + "release build v2; commit Code; push; break dev/build; ! converge -e dev --yes; is Code dev/app=failed",
+		"a value is missing": "var dev/web input {fromReceipt: {unit: app, pointer: /outputs/missing}}; commit Read; push; is Read dev/web=waiting",
+		"its producer fails": "release app v2; var dev/web input {fromReceipt: {unit: app, pointer: /outputs/release}}; commit Read; push" +
+			"; break dev/app; ! converge -e dev --yes; is Read dev/app=failed dev/web=waiting prod/app=waiting",
+		"behind a change gate":       "gate dev; var dev/web size 2; commit Size; push; apply -e dev --authored --source-revision HEAD; is Size dev/web=waiting",
+		"beside an invalid document": "var dev/web size 2; commit Size; write dev/app kind: Broken; push; is Size dev/web=waiting",
+		"a file becomes executable": "write modules/app/run echo; ship; write modules/app/run " + gittest.Executable + "echo; commit Mode; deploy dev" +
+			"; is Mode " + inDevOnly + "; ship; is Mode " + inBoth,
+		"another directory":     "release other v1; push; set dev/web spec.source.path modules/other; commit Move; push; is Move dev/web=waiting",
+		"a field becomes empty": "var prod/app size 1; ship; var prod/app size []; commit Empty; push; is Empty prod/app=waiting",
 	})
 }
 
