@@ -2,9 +2,11 @@ package action
 
 import (
 	"context"
+	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
 )
 
 // refreshesEnvironments reports whether a request is followed by an update of the comments "Environments". Deployments and drift checks
@@ -40,6 +42,10 @@ func (b *batch) refreshEnvironments(ctx context.Context, ops Operations, req Req
 			}
 			return err
 		})
+		if req.Operation == params.Verify && errors.Is(err, notify.ErrMayNotComment) { // a drift check needs only the right to read
+			b.note(err.Error())
+			return
+		}
 		b.warnOfComment(err, "some pull requests may not say where their changes are live")
 	}
 }

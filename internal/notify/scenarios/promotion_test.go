@@ -148,3 +148,17 @@ func (r *repository) mergeByRebase(commits int, units []string) {
 }
 
 var approvalCode = regexp.MustCompile(`[a-z/]+:[0-9a-f]{16}`)
+
+// A drift check needs only the right to read.
+func TestDriftCheckThatMayNotCommentDoesNotWarn(t *testing.T) {
+	hosttest.Long(t)
+	t.Setenv("PATH", "")
+	r := &repository{World: enginetest.New(t), forge: forgetest.New(t), runOf: map[int]int{}, environment: "prod"}
+	r.Do("unit dev/app; unit prod/app; set prod spec.policy {promote: proven}; ship; release app v2")
+	r.do("propose")
+	r.Do("ship")
+	r.forge.Fail(forgetest.Failure{Method: http.MethodPost, Path: "/1/comments", Status: http.StatusForbidden})
+	r.do("night")
+	r.do("lists 1 nothing")
+	r.Do("prints give the job pull-requests: write; omits ::warning")
+}
