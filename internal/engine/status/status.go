@@ -39,6 +39,9 @@ func (r *Reader) Get(ctx context.Context, q inspect.Query) (inspect.List, error)
 	}
 	if q.Screen.Brief && q.ShowsRows() {
 		list.Changes = tracker.withCells(ctx, *list.Changes)
+		if len(list.Errors)+len(f.failures) > 0 { // the screen must not say that all changes up to that commit are live
+			list.Changes.Revision = ""
+		}
 	}
 	return list, ctx.Err()
 }

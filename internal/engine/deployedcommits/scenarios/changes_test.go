@@ -235,7 +235,8 @@ func TestStatusInATerminal(t *testing.T) {
 			"; write modules/app/notes x; commit Fix (#8); deploy dev" + screen + "prints ¶app #8 … #8; omits +",
 		"services share a step": "release app v2; release web v2; commit Both; deploy dev" + screen + "prints app, web: … \"Both\"" +
 			"; prints --unit app,web --converge",
-		"nothing waits": "push" + screen + "prints All changes up to main; omits BEHIND",
+		"an environment cannot be read": "set prod spec.unknown 1; push; terminal none ! status; prints ¶app; omits are live",
+		"nothing waits":                 "push" + screen + "prints All changes up to main; omits BEHIND",
 		"a change beyond the last commits": newCode + "pad 100; deploy dev" + screen + "prints app: other changes prod waits: gitopsctr promote" +
 			"; prints All other changes of the last 100 commits up to main",
 		"a pipe flags an own file that the next promotion omits": newCode + ownFile + "push; status; prints UNDEPLOYED¶" +
