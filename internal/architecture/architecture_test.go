@@ -70,6 +70,7 @@ var onlyFor = map[string][]string{
 	"github.com/hashicorp/hcl":                        {"driver/terraform/config", "driver/terraform/terragrunt/tgconfig"},
 	"github.com/hashicorp/terraform-config-inspect":   {"driver/terraform/config"},
 	"github.com/zclconf/go-cty":                       {"driver/terraform/config", "driver/terraform/terragrunt/tgconfig"},
+	"mvdan.cc/sh":                                     {"base/shell", "driver/command"},
 	"github.com/google/go-github":                     {"forge"},
 	"github.com/sethvargo/go-githubactions":           {"cmd/action", "report"}, // annotations are written by both
 	module + "/internal/base/hosttest":                {"tests"},
