@@ -35,6 +35,10 @@ func TestAdviceRevealsAHiddenFailure(t *testing.T) {
 		"#!/bin/bash\nfor f in a b; do\n  grep -q b <<<$f\ndone":  "add the line set -e after",
 		"#!/bin/bash\nfalse <<EOF\nset -e\nEOF\necho done":        "add the line set -e after",
 		"#!/bin/sh\nif true; then false; else :; fi\necho done":   "add the line set -e after",
+		"#!/bin/sh\ncase a in a) false ;; b) ;; esac\necho done":  "add the line set -e after",
+		"#!/bin/sh\ntest -f none || {\nfalse\necho done\n}":       "add the line set -e after",
+		"#!/bin/sh\nf() { false; echo done; }\nf":                 "add the line set -e after",
+		"#!/bin/bash -e\nif true; then false; fi | tee log":       "add the line set -o pipefail after",
 		"#!/bin/bash -e\nfalse 2>&1 |\n  tee log":                 "add the line set -o pipefail after",
 		"#!/bin/bash -e\nfor f in a; do false; done |& tee log":   "add the line set -o pipefail after",
 		"#!/bin/bash\nfalse | tee log\necho done":                 "add the line set -eo pipefail after",
@@ -76,6 +80,9 @@ func TestScriptsThatHideNoFailure(t *testing.T) {
 		"#!/bin/bash\nexport A=1\nB=\"a b\"\necho start\nif [[ -n $A ]]; then\n  ./migrate\nfi",
 		"#!/bin/bash\nA=(a b)\nif [ $A ]; then ./up; else if [ $B ]; then ./down; fi; fi",
 		"#!/bin/bash\n./migrate || exit 1\n./seed",
+		"#!/bin/bash\n./migrate || { ./undo; echo failed; exit 1; }\n./seed",
+		"#!/bin/bash\ncase $A in\nup) ./up ;;\n*) ./down ;;\nesac",
+		"#!/bin/bash\n./migrate\nif [ $? != 0 ]; then exit 1; fi\n./seed",
 		"#!/bin/bash\n./migrate\ncode=$?\necho done\nexit $code",
 		"#!/bin/bash\npsql <<-'SQL'\n\tselect 1;\n\tselect 2;\n\tSQL",
 		"#!/usr/bin/env python3\nmigrate()\nseed()",
@@ -96,6 +103,19 @@ func TestOnlyCommandsWithEffectsAreCheckedForHiddenFailures(t *testing.T) {
 	for name, want := range map[string]int{"apply": 1, "destroy": 1, "plan": 0, "verify": 0} {
 		if got := warningsAbout(t, name, "#!/bin/bash\n./first\n./second"); len(got) != want {
 			t.Errorf("%s: want %d warnings, got %v", name, want, got)
+		}
+	}
+}
+
+func TestFailuresAreFoundInScriptsThatTheParserRejects(t *testing.T) {
+	t.Parallel()
+	for _, script := range []string{
+		"./migrate ${{ inputs.to }} | tee log",
+		"#!/bin/zsh\nfor f in *.sql(N.); do\n  ./migrate ${(U)f}\ndone\n./seed",
+		"#!/bin/bash\n./migrate\necho 'done",
+	} {
+		if warnings := warningsAbout(t, "apply", script); len(warnings) != 1 {
+			t.Errorf("%q: want one warning, got %v", script, warnings)
 		}
 	}
 }

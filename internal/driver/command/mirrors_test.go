@@ -65,6 +65,23 @@ func TestScriptsThatWouldDeleteABuildResult(t *testing.T) {
 		"make && rsync -a --delete ./ host:www":                          false,
 		"npm run build; rsync -a --delete ./ host:www":                   false,
 		"sh loop.sh": false,
+
+		"sh -c 'cd public && rsync -a --delete ./ host:www'":        true,
+		"ssh host 'cd /srv && rsync -a --delete ./ /www'":           false,
+		"ssh host <<EOF\n./stop\nEOF\nrsync -a --delete . host:www": true,
+		"cat > skip <<EOF\nbuild\nEOF\nrsync --delete . host:www":   false,
+		"echo 'Ship; then wait'; rsync -a --delete . host:www":      true,
+		"V=$(git rev-parse HEAD); rsync -a --delete . host:$V":      true,
+		`echo "$(rsync -a --delete . host:www)"`:                    true,
+		"(cd docs); rsync -a --delete . host:www":                   true,
+		"up() { rsync -a --delete . host:www; }; up":                true,
+		"up() {\nrsync -a --delete . host:www\n}\nmake; up":         false,
+
+		// The parser rejects these.
+		"TO=\"${{ vars.TO }}\"\nrsync -a --delete . $TO":            true,
+		"if [[ $1 == <1-5> ]]; then\nrsync --delete . host:www\nfi": true,
+		"rsync -a --delete . host:www; echo 'done":                  true,
+		"#!/bin/node\nexecSync('rsync -a --delete . host:www')":     true,
 	} {
 		m := readMirrors(files, "app", script)
 		copies := slices.ContainsFunc(m.sources, func(dir string) bool { return strings.HasPrefix(result, dir+"/") })

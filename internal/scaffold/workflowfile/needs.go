@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/shell"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -198,11 +199,10 @@ func isShellScript(name, text string) bool {
 	return path.Ext(name) == ".sh" || hasShebang
 }
 
-// wordsOf splits shell text roughly. A wrong word costs at most an unneeded setup step.
+// wordsOf returns the words of a script that may be programs. A wrong word costs at most an unneeded setup step.
 func wordsOf(script string) (words []string) {
-	for line := range strings.Lines(script) {
-		line, _, _ = strings.Cut(" "+strings.TrimSpace(line), " #")
-		words = append(words, strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t;&|()`", r) })...)
+	for _, c := range shell.Commands(shell.Parse(script)) {
+		words = append(words, shell.Fields(c.Words...)...)
 	}
 	return words
 }
