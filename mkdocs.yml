@@ -98,6 +98,7 @@ nav:
       - reference/references.md
       - reference/unit-settings.md
       - reference/policy.md
+      - reference/promotion.md
       - reference/limits.md
       - Drivers:
           - reference/drivers/terraform.md
