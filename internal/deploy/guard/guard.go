@@ -33,8 +33,8 @@ type Guards struct {
 	ancestry ancestry // see ancestryOf
 
 	warnings []report.Problem // see Warnings
-	pushed   bool             // the remote is known to have the documents
-	tested   bool             // Tested has accepted the documents
+	pushed   latch            // the remote is known to have the documents
+	tested   latch            // Tested has accepted the documents
 	unpulled bool             // ReportClone has found the checked-out branch behind the remote
 	seen     *observed.State  // the state as this run last read or published it
 
@@ -74,4 +74,16 @@ func (g *Guards) ancestryOf(built builder.Result) ancestry {
 		g.ancestry = newAncestry(g.store.History, built.Documents.Revision)
 	}
 	return g.ancestry
+}
+
+// A latch remembers that a check has passed. It serves the checks of documents and files, which all candidates of a run share.
+type latch struct{ passed bool }
+
+// check calls run and returns its error, unless an earlier call has succeeded.
+func (l *latch) check(run func() error) (err error) {
+	if !l.passed {
+		err = run()
+		l.passed = err == nil
+	}
+	return err
 }

@@ -4,11 +4,36 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
+
+// NotEmpty refuses an empty set of documents that would delete the Units of a partition, unless the request has AllowEmpty.
+func (*Guards) NotEmpty(_ context.Context, view *environment.View, built builder.Result) error {
+	request := built.Builder().Request
+	if !built.Documents.Empty() || request.Partition == "" || request.AllowEmpty {
+		return nil
+	}
+	var members []string
+	paths := request.Files
+	for _, name := range view.State.Names() {
+		if u := view.State.Unit(name); u.Metadata.Deletion == nil && view.State.Roots.PartitionOf(u) == request.Partition {
+			members = append(members, name)
+		}
+	}
+	if request.Authored {
+		paths = append(paths, "the environment's own directories")
+	}
+	if len(members) == 0 {
+		return nil
+	}
+	return fmt.Errorf("there are no documents in %s, so that all Units of partition %s would be deleted: %s; check the paths, or confirm with --allow-empty (the input allow-empty)",
+		wording.OrNone(paths), request.Partition, wording.Some(members, 10))
+}
 
 // CheckRemovedAt returns an error unless revision descends from the deployed commits. Only then does a missing document mean that its
 // Unit was removed: an old checkout, or another branch, also lacks the documents that were added since.

@@ -11,13 +11,14 @@ import (
 // Tested refuses a converge that brings files which the source of the last promotion has not run, unless the policy has the field
 // promote. In plans and dry runs the build only warns of them.
 func (g *Guards) Tested(ctx context.Context, view *environment.View, built builder.Result) error {
-	if g.tested || built.Candidate == nil || !built.RefusesUntested(view) {
+	if built.Candidate == nil || !built.RefusesUntested(view) {
 		return nil
 	}
-	source, units, err := built.Untested(ctx, view, built.Candidate)
-	if len(units) > 0 {
-		return &sourceenv.UntestedError{Source: source, Target: view.Environment, Units: units}
-	}
-	g.tested = err == nil // later candidates of the run have the same files
-	return err
+	return g.tested.check(func() error {
+		source, units, err := built.Untested(ctx, view, built.Candidate)
+		if len(units) > 0 {
+			return &sourceenv.UntestedError{Source: source, Target: view.Environment, Units: units}
+		}
+		return err
+	})
 }
