@@ -40,7 +40,7 @@ func (v *View) Preview(ctx context.Context, c *desired.Candidate) (*View, error)
 	if err != nil {
 		return next, err
 	}
-	return next, next.checkInputs(ctx)
+	return next.withOutdatedInputs(ctx)
 }
 
 // Files implements observed.Tree. All files of a desired ref are regular.

@@ -38,11 +38,11 @@ func (v *View) WithCurrentHolds(ctx context.Context) (*View, error) {
 	if err != nil {
 		return v, err
 	}
-	next := *v
-	if err := next.readHolds(ctx, heads[v.HoldRef()]); err != nil {
+	next, err := v.withHoldsAt(ctx, heads[v.HoldRef()])
+	if err != nil {
 		return v, err
 	}
-	return &next, next.checkInputs(ctx)
+	return next.withOutdatedInputs(ctx)
 }
 
 // StoreImpliedHolds writes implied holds to the hold branch, if that does not exist yet. They are found only in the rollback
@@ -57,21 +57,18 @@ func (v *View) StoreImpliedHolds(ctx context.Context) (*View, error) {
 	return v.WithCurrentHolds(ctx)
 }
 
-// readHolds sets the holds that are in force, given the head of the hold branch.
-func (v *View) readHolds(ctx context.Context, head *gitstate.Snapshot) (err error) {
-	v.HoldRevision = orEmpty(head).Revision()
-	if v.HoldRevision == "" && v.noImpliedHold {
-		v.Holds = nil
-		return nil
+// withHoldsAt returns the view with the holds that are in force, given the head of the hold branch.
+func (v *View) withHoldsAt(ctx context.Context, head *gitstate.Snapshot) (_ *View, err error) {
+	next := v.WithHolds(nil)
+	next.HoldRevision = orEmpty(head).Revision()
+	if next.HoldRevision == "" && v.noImpliedHold {
+		return next, nil
 	}
-	v.Holds, err = v.repository.holdsAt(ctx, v.Refs.Desired, v.Desired, head)
-	if err != nil {
-		return err
+	next.Holds, err = v.repository.holdsAt(ctx, v.Refs.Desired, v.Desired, head)
+	if err == nil && next.HoldRevision == "" && len(next.Holds) == 0 {
+		next.noImpliedHold = true
 	}
-	if v.HoldRevision == "" && len(v.Holds) == 0 {
-		v.noImpliedHold = true
-	}
-	return nil
+	return next, err
 }
 
 // holdsAt returns the holds that are in force at the heads of a desired branch and its hold branch.
