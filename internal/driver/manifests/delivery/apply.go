@@ -17,19 +17,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/judge"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/transcript"
-	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
-// An applier writes objects to the cluster.
+// An applier writes objects and hooks to the cluster, as the Unit for which its previewer has planned them.
 type applier struct {
-	cluster  *cluster.Cluster
-	spec     *unitspec.Spec
-	manager  string
-	resolver *managed.ConflictResolver
-	waiter   *waiter
-	out      *transcript.Transcript
-	changed  func(driver.ResourceChange)
+	*previewer
+	waiter  *waiter
+	changed func(driver.ResourceChange)
 
 	mu      sync.Mutex
 	applied map[manifest.Key]*unstructured.Unstructured // the latest known state of the declared objects and hooks
@@ -63,18 +57,18 @@ func stageOf(id manifest.ID) stage {
 
 // applyAll executes writes stage by stage. The writes of one stage run concurrently. After the CRDs, it waits until their types are
 // served, and then validates the new objects that could not be validated without them.
-func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *previewer) error {
+func (a *applier) applyAll(ctx context.Context, writes []*write) error {
 	pending := slices.DeleteFunc((&changeSet{writes: writes}).changes(), func(c diff.Change) bool { return c.IsCRD() })
 	for current := range stages {
 		if current == roles {
-			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w, pending, previewer.judge) }); err != nil {
+			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w, pending) }); err != nil {
 				return err
 			}
 		}
 		batch := slices.DeleteFunc(slices.Clone(writes), func(w *write) bool { return stageOf(w.ID) != current })
 		err := cluster.Each(ctx, batch, func(w *write) error {
 			if current == definitions && a.spec.Helm() {
-				return a.writeDefinition(ctx, w, previewer)
+				return a.writeDefinition(ctx, w)
 			}
 			return a.write(ctx, w)
 		})
@@ -96,7 +90,7 @@ func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *prev
 // checkLate repeats the failed dry run of a new object, now that its Namespace and CRD exist and the pre hooks have run. An
 // invalid or forbidden object then stops the release before any role or ordinary object is changed. pending are the changes of its batch,
 // without the CRDs.
-func (a *applier) checkLate(ctx context.Context, w *write, pending []diff.Change, j judge.Judge) error {
+func (a *applier) checkLate(ctx context.Context, w *write, pending []diff.Change) error {
 	if w.dryRunErr == nil || w.live != nil || stageOf(w.ID) < roles {
 		return nil
 	}
@@ -104,7 +98,7 @@ func (a *applier) checkLate(ctx context.Context, w *write, pending []diff.Change
 	o.ID = a.cluster.WithNamespace(o.ID, "")
 	return schemaReload.Do(ctx, func() error {
 		_, err := a.resolver.DryRun(ctx, a.manager, o.Body(), nil, managed.Takeover{})
-		refusal := j.Decide(ctx, judge.Write{ID: o.ID, Body: o.Body(), Err: err}, pending, judge.Stays).Refusal
+		refusal := a.judge.Decide(ctx, judge.Write{ID: o.ID, Body: o.Body(), Err: err}, pending, judge.Stays).Refusal
 		switch {
 		case refusal == nil, cluster.IsDenied(err):
 			return nil // it succeeded, or failed for a reason that the real apply will report if it persists

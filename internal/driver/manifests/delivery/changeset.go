@@ -2,7 +2,10 @@ package delivery
 
 import (
 	"context"
+	"maps"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
@@ -24,6 +27,13 @@ type changeSet struct {
 	markers []marker
 	// excluded is true for the objects that are created at most once.
 	excluded map[manifest.Key]bool
+	// reruns has the remedy for each Job that has failed, and that the release does not run again.
+	reruns map[manifest.Key]string
+	// live has the declared objects and hooks as a release has found them, and found the things of other tools.
+	live  map[manifest.Key]*unstructured.Unstructured
+	found findings
+	// previewer has planned the writes, and plans one again if the cluster changes meanwhile.
+	previewer *previewer
 }
 
 // changes lists the actions in execution order.
@@ -47,14 +57,36 @@ func (s *changeSet) changes() []diff.Change {
 	return slices.DeleteFunc(append(all, s.losses...), func(c diff.Change) bool { return c.Action == diff.None })
 }
 
-// begin must be called before the first write. It passes the changes to the reviewer and records the attempt. The record lists the
-// objects that may be created, so that a later run can prune them even if this one is killed.
-func (d *Delivery) begin(ctx context.Context, step string, set *changeSet) error {
-	changes := set.changes()
-	if err := d.review(ctx, changes); err != nil {
-		return err
+// A deployer executes a changeSet that has been reviewed.
+type deployer struct {
+	*destination
+	waiter  *waiter
+	applier *applier
+	// heirs has the applier of each restoration.
+	heirs map[*write]*applier
+}
+
+// begin passes a changeSet to the reviewer, records the attempt and returns the deployer.
+func (d *destination) begin(ctx context.Context, step string, set *changeSet) (*deployer, error) {
+	if err := d.review(ctx, set.changes(), set.found); err != nil {
+		return nil, err
 	}
-	d.waiter.watcher = d.newWatcher(set.restorations)
+	w := &waiter{cluster: d.cluster, timeout: d.spec.Delivery.Timeout(), out: d.out, waiting: d.unit.Waiting, reruns: set.reruns,
+		watcher: d.newWatcher(set)}
+	newApplier := func(v *previewer) *applier {
+		return &applier{previewer: v, waiter: w, changed: d.unit.Changed, applied: map[manifest.Key]*unstructured.Unstructured{}}
+	}
+	own, heirs := newApplier(set.previewer), map[*write]*applier{}
+	maps.Copy(own.applied, set.live)
+	for _, r := range set.restorations {
+		heirs[r.write] = newApplier(r.previewer)
+	}
+	return &deployer{destination: d, waiter: w, applier: own, heirs: heirs}, d.recordAttempt(ctx, step, set)
+}
+
+// recordAttempt records the objects that a changeSet may create, so that a later run can prune them even if this one is killed.
+func (d *destination) recordAttempt(ctx context.Context, step string, set *changeSet) error {
+	changes := set.changes()
 	if len(changes) == 0 && !slices.ContainsFunc(set.writes, func(w *write) bool { return w.needed }) {
 		return nil
 	}

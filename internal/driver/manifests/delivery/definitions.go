@@ -92,7 +92,7 @@ func (v *previewer) shareDefinition(w *write, result managed.ApplyResult) bool {
 
 // writeDefinition applies a chart's CRD. If another Unit or a hook has changed the live CRD since the preview, it previews the
 // write again and retries.
-func (a *applier) writeDefinition(ctx context.Context, w *write, previewer *previewer) error {
+func (a *applier) writeDefinition(ctx context.Context, w *write) error {
 	return managed.ConcurrentWrites.Do(ctx, func() error {
 		attempt := *w
 		if w.force { // force the write only over the state that the preview saw
@@ -108,7 +108,7 @@ func (a *applier) writeDefinition(ctx context.Context, w *write, previewer *prev
 			return err
 		}
 		*w = write{object: w.object, live: live}
-		if err := previewer.preview(ctx, w, forApply); err != nil || w.left {
+		if err := a.preview(ctx, w, forApply); err != nil || w.left {
 			return err
 		}
 		return retry.Transient(conflict)

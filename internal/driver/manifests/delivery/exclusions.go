@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,7 +16,7 @@ import (
 // one. The inventory tells it from an object that was created once.
 
 // exclusionOf returns the marker that the delivery follows for an object. current is its live state or its published manifest, or nil.
-func (d *Delivery) exclusionOf(o manifest.Object, current *unstructured.Unstructured) manifest.Exclusion {
+func (d *destination) exclusionOf(o manifest.Object, current *unstructured.Unstructured) manifest.Exclusion {
 	excluded := o.Exclusion(d.spec.Helm())
 	switch {
 	case d.spec.External(), excluded.Hook && d.payload.isAwaitedTest(o):
@@ -33,7 +34,7 @@ func (d *Delivery) exclusionOf(o manifest.Object, current *unstructured.Unstruct
 
 // updates reports whether the Unit's last successful run delivered an object as an ordinary one. Without a cluster, it ignores the
 // namespace.
-func (d *Delivery) updates(id manifest.ID) bool {
+func (d *destination) updates(id manifest.ID) bool {
 	if d.history != nil {
 		own := d.history.owned[id.Key()]
 		return own.delivered && !own.excluded
@@ -50,10 +51,10 @@ func (d *Delivery) updates(id manifest.ID) bool {
 }
 
 // skips reports whether the delivery leaves an object out without reading it.
-func (d *Delivery) skips(o manifest.Object) bool { return d.exclusionOf(o, nil).Never }
+func (d *destination) skips(o manifest.Object) bool { return d.exclusionOf(o, nil).Never }
 
 // warnAboutSkipped names the objects that are skipped.
-func (d *Delivery) warnAboutSkipped(objects manifest.Objects) {
+func (d *destination) warnAboutSkipped(objects manifest.Objects) {
 	for _, o := range objects {
 		if excluded := d.exclusionOf(o, nil); excluded.Never {
 			d.out.Warn("%s is skipped, because %s; to deploy it, remove the annotation", o.ID, excluded.Reason())
@@ -61,21 +62,25 @@ func (d *Delivery) warnAboutSkipped(objects manifest.Objects) {
 	}
 }
 
-// dropSkipped removes the skipped objects from the payload. They have not left the manifests, so they are not pruned either.
-func (d *Delivery) dropSkipped() {
-	var kept manifest.Objects
+// forRelease returns the destination of a release, which declares its objects except the skipped ones. Those have not left the
+// manifests, so they are not pruned either.
+func (d *destination) forRelease() *destination {
+	next, h := *d, *d.history
+	next.payload.objects, next.history, h.owned = nil, &h, maps.Clone(h.owned)
 	for _, o := range d.payload.objects {
 		if d.skips(o) {
-			delete(d.history.owned, o.Key())
+			delete(h.owned, o.Key())
 		} else {
-			kept = append(kept, o)
+			next.payload.objects = append(next.payload.objects, o)
 		}
 	}
-	d.payload.objects = kept
+	all := next.payload.all()
+	next.payload.declared = idsOf(append(all, d.createdNamespaces(all)...))
+	return &next
 }
 
 // leavesAlone reports whether an object that is not skipped stays as it is. If report is set, it names the objects with a marker.
-func (d *Delivery) leavesAlone(o manifest.Object, current *unstructured.Unstructured, report bool) bool {
+func (d *destination) leavesAlone(o manifest.Object, current *unstructured.Unstructured, report bool) bool {
 	excluded := d.exclusionOf(o, current)
 	own := o.Exclusion(d.spec.Helm())
 	stays := excluded.Excludes() && current != nil
@@ -90,23 +95,23 @@ func (d *Delivery) leavesAlone(o manifest.Object, current *unstructured.Unstruct
 }
 
 // planWrites returns a write for each object that does not stay as it is, and records the excluded ones for the inventory.
-func (d *Delivery) planWrites(set *changeSet, live map[manifest.Key]*unstructured.Unstructured, mode purpose) {
+func (pl *planner) planWrites(set *changeSet) {
 	set.excluded = map[manifest.Key]bool{}
-	for _, o := range d.payload.objects {
-		current := live[o.Key()]
+	for _, o := range pl.payload.objects {
+		current := set.live[o.Key()]
 		present := current
 		if current != nil && terminating(current) {
 			present = nil
 		}
-		set.excluded[o.Key()] = d.exclusionOf(o, present).Excludes()
-		if !d.leavesAlone(o, present, mode != forVerify) {
+		set.excluded[o.Key()] = pl.exclusionOf(o, present).Excludes()
+		if !pl.leavesAlone(o, present, pl.mode != forVerify) {
 			set.writes = append(set.writes, &write{object: o, live: current})
 		}
 	}
 }
 
 // withoutExcluded removes from the changes between two payloads those that the delivery would not make. next is the new payload.
-func (d *Delivery) withoutExcluded(changes []diff.Change, next manifest.Objects) []diff.Change {
+func (d *destination) withoutExcluded(changes []diff.Change, next manifest.Objects) []diff.Change {
 	return slices.DeleteFunc(changes, func(c diff.Change) bool {
 		i := slices.IndexFunc(next, func(o manifest.Object) bool { return o.ID == c.ID })
 		return i >= 0 && (d.skips(next[i]) || d.leavesAlone(next[i], c.Before, true))
@@ -119,7 +124,7 @@ func protectedOnlyByManifest(o manifest.Object, live *unstructured.Unstructured)
 }
 
 // hasWritten reports whether the Unit has applied a live object.
-func (d *Delivery) hasWritten(live *unstructured.Unstructured) bool {
+func (d *destination) hasWritten(live *unstructured.Unstructured) bool {
 	key := manifest.IDOf(live).Key()
 	return d.history.owned[key].uid == string(live.GetUID()) || slices.Contains(managed.Appliers(live), d.peers.manager)
 }

@@ -12,15 +12,15 @@ import (
 
 // planFailedJobs replaces the failed Jobs that a release is to run again, and warns about the others. A Job runs only once, so applying
 // its unchanged manifest starts nothing.
-func (d *Delivery) planFailedJobs(ctx context.Context, set *changeSet, mode purpose) {
-	d.waiter.reruns = map[manifest.Key]string{}
+func (pl *planner) planFailedJobs(ctx context.Context, set *changeSet) {
+	set.reruns = map[manifest.Key]string{}
 	for _, w := range set.writes {
 		if !w.keepsFailedJob() {
 			continue
 		}
-		if advice := d.rerunAdvice(ctx, w, mode); advice != "" {
-			d.out.WarnAll(rollout.FailedJobWarning(w.ID, advice))
-			d.waiter.reruns[w.Key()] = advice
+		if advice := pl.rerunAdvice(ctx, w); advice != "" {
+			pl.out.WarnAll(rollout.FailedJobWarning(w.ID, advice))
+			set.reruns[w.Key()] = advice
 			continue
 		}
 		update := w.Change // unlike the manifest, its result has the server's defaults, so a plan shows only real differences
@@ -38,20 +38,20 @@ func (w *write) keepsFailedJob() bool {
 }
 
 // rerunAdvice says how to run a failed Job again. It returns "" if this release does so.
-func (d *Delivery) rerunAdvice(ctx context.Context, w *write, mode purpose) string {
+func (pl *planner) rerunAdvice(ctx context.Context, w *write) string {
 	switch {
-	case !d.previewer.mayReplace(ctx, w):
+	case !pl.previewer.mayReplace(ctx, w):
 		return "to run it again, rename it, because a protected or shared Job is never recreated"
-	case !d.spec.Delivery.Recreate:
+	case !pl.spec.Delivery.Recreate:
 		return "to run it again, set delivery.recreate to true"
-	case mode == forVerify, d.unit.Mode.Preserve, d.isDeployed(w) && !d.unit.Mode.Reapply:
-		return "to run it again, use " + d.unit.Remedy(remedy.Reapply).CommandOrForm()
+	case pl.mode == forVerify, pl.unit.Mode.Preserve, pl.isDeployed(w) && !pl.unit.Mode.Reapply:
+		return "to run it again, use " + pl.unit.Remedy(remedy.Reapply).CommandOrForm()
 	}
 	return ""
 }
 
 // isDeployed reports whether the last successful run had these manifests and this live object. After a failed rollback, only the
 // manifests are the same.
-func (d *Delivery) isDeployed(w *write) bool {
-	return d.history.hasDelivered(w.live) && d.history.digest == d.spec.Materialization.Digest
+func (pl *planner) isDeployed(w *write) bool {
+	return pl.history.hasDelivered(w.live) && pl.history.digest == pl.spec.Materialization.Digest
 }

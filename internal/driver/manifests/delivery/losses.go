@@ -14,10 +14,10 @@ import (
 )
 
 // planLosses completes a changeSet with the data that it deletes indirectly.
-func (d *Delivery) planLosses(ctx context.Context, set *changeSet) error {
+func (pl *planner) planLosses(ctx context.Context, set *changeSet) error {
 	for _, hooks := range [][]hookRun{set.preHooks, set.postHooks} {
 		for i := range hooks {
-			change, err := d.lossByHook(ctx, hooks[i])
+			change, err := pl.lossByHook(ctx, hooks[i])
 			switch {
 			case err != nil:
 				return err
@@ -34,15 +34,15 @@ func (d *Delivery) planLosses(ctx context.Context, set *changeSet) error {
 		case w.Action == diff.Replace: // After lacks the replicas that are kept for an autoscaler
 			change.After = w.object.Content
 		case w.Action == diff.Update && w.dryRunErr != nil: // After is only the manifest then
-			change.After = d.previewer.predict(ctx, w).Object
+			change.After = pl.previewer.predict(ctx, w).Object
 		}
-		set.addLosses(loss.ByScaling(ctx, d.cluster, change)...)
+		set.addLosses(loss.ByScaling(ctx, pl.cluster, change)...)
 	}
 	for _, r := range set.restorations {
-		set.addLosses(loss.ByScaling(ctx, d.cluster, r.Change)...)
+		set.addLosses(loss.ByScaling(ctx, pl.cluster, r.Change)...)
 	}
 	for _, r := range set.removals {
-		r.Change = loss.WithClaims(ctx, d.cluster, r.Change)
+		r.Change = loss.WithClaims(ctx, pl.cluster, r.Change)
 	}
 	return nil
 }
@@ -63,11 +63,11 @@ func (s *changeSet) deletes(key manifest.Key) bool {
 
 // lossByHook returns the change with which the delete policy of a hook removes a live object that holds data. Its action is None if
 // there is no such object, or if its removal is routine.
-func (d *Delivery) lossByHook(ctx context.Context, h hookRun) (diff.Change, error) {
+func (pl *planner) lossByHook(ctx context.Context, h hookRun) (diff.Change, error) {
 	if h.Action == diff.Replace || h.Cascades() || !loss.HookMayHoldData(h.ID) {
 		return diff.Change{}, nil
 	}
-	live, err := d.cluster.Get(ctx, h.ID)
+	live, err := pl.cluster.Get(ctx, h.ID)
 	if cluster.IsDenied(err) { // the hook cannot delete an object that it cannot read
 		return diff.Change{}, nil
 	}
@@ -75,10 +75,10 @@ func (d *Delivery) lossByHook(ctx context.Context, h hookRun) (diff.Change, erro
 	if err != nil || change.Action == diff.None {
 		return diff.Change{}, err
 	}
-	staysAnyway := manifest.Protection(live) != "" || len(d.peers.declaring(ctx, h.Key())) > 0
-	deployed := d.deployedVersions(ctx, h, live)
+	staysAnyway := manifest.Protection(live) != "" || len(pl.peers.declaring(ctx, h.Key())) > 0
+	deployed := pl.deployedVersions(ctx, h, live)
 	repeats := slices.ContainsFunc(deployed, func(o manifest.Object) bool { return loss.Repeats(h.object, o) })
-	if staysAnyway || repeats || d.failedAttemptCreated(live, len(deployed) > 0) {
+	if staysAnyway || repeats || pl.failedAttemptCreated(live, len(deployed) > 0) {
 		return diff.Change{}, nil
 	}
 	return change, nil
@@ -86,17 +86,17 @@ func (d *Delivery) lossByHook(ctx context.Context, h hookRun) (diff.Change, erro
 
 // deployedVersions returns the manifests that the deployed payload has for the object of a hook. A Unit that continues the release of
 // Helm or of another Unit has no such payload, and takes the annotations of the live object instead.
-func (d *Delivery) deployedVersions(ctx context.Context, h hookRun, live *unstructured.Unstructured) (deployed manifest.Objects) {
+func (pl *planner) deployedVersions(ctx context.Context, h hookRun, live *unstructured.Unstructured) (deployed manifest.Objects) {
 	installs := h.phase == manifest.PreInstall || h.phase == manifest.PostInstall
 	switch {
 	case installs:
 		return nil
-	case d.history.digest == "":
+	case pl.history.digest == "":
 		return manifest.Objects{{Content: live}}
-	case d.history.digest == d.spec.Materialization.Digest:
+	case pl.history.digest == pl.spec.Materialization.Digest:
 		return manifest.Objects{h.object}
 	}
-	for _, version := range d.previewer.versions(ctx, h.Key()) {
+	for _, version := range pl.previewer.versions(ctx, h.Key()) {
 		if version.Deployed {
 			deployed = append(deployed, manifest.Object{Content: version.Body})
 		}
@@ -106,11 +106,11 @@ func (d *Delivery) deployedVersions(ctx context.Context, h hookRun, live *unstru
 
 // failedAttemptCreated reports whether an attempt since the last delivery has created the live object of a hook. If the deployed
 // payload has the object too, only another UID shows that.
-func (d *Delivery) failedAttemptCreated(live *unstructured.Unstructured, wasDeployed bool) bool {
-	if !d.history.markers[hooksStarted] || !slices.Contains(managed.Appliers(live), d.peers.manager) {
+func (pl *planner) failedAttemptCreated(live *unstructured.Unstructured, wasDeployed bool) bool {
+	if !pl.history.markers[hooksStarted] || !slices.Contains(managed.Appliers(live), pl.peers.manager) {
 		return false
 	}
-	delivered := d.history.owned[manifest.IDOf(live).Key()].uid
+	delivered := pl.history.owned[manifest.IDOf(live).Key()].uid
 	if delivered == "" {
 		return !wasDeployed
 	}

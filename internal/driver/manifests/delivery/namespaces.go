@@ -12,20 +12,15 @@ import (
 
 // planNamespaces returns the writes that create the missing Namespaces for delivery.createNamespace. As in Helm, the Unit does not
 // own these Namespaces and never deletes them.
-func (d *Delivery) planNamespaces(ctx context.Context) (writes []*write, _ error) {
-	for _, name := range d.spec.CreatedNamespaces(d.cluster.Namespace) {
-		id := namespaceID(name)
-		if _, declared := d.payload.declared[id.Key()]; declared {
-			continue
-		}
-		d.payload.declared[id.Key()] = id
-		live, err := d.cluster.Get(ctx, id)
+func (pl *planner) planNamespaces(ctx context.Context) (writes []*write, _ error) {
+	for _, namespace := range pl.createdNamespaces(pl.payload.all()) {
+		live, err := pl.cluster.Get(ctx, namespace.ID)
 		switch {
 		case cluster.IsDenied(err): // credentials for one namespace, which an administrator has created
 		case err != nil:
 			return nil, err
 		case live == nil || terminating(live):
-			writes = append(writes, &write{object: bareNamespace(name), live: live})
+			writes = append(writes, &write{object: namespace, live: live})
 		}
 	}
 	return writes, nil
@@ -33,15 +28,11 @@ func (d *Delivery) planNamespaces(ctx context.Context) (writes []*write, _ error
 
 // missingNamespaces returns the Namespaces that a delivery of objects is known to create for delivery.createNamespace. It serves a plan
 // that may read Namespaces but not every object, as is usual for a Secret in a namespace that does not exist yet.
-func (d *Delivery) missingNamespaces(ctx context.Context, objects manifest.Objects) (missing manifest.Objects) {
+func (d *destination) missingNamespaces(ctx context.Context, objects manifest.Objects) (missing manifest.Objects) {
 	if len(objects) == 0 {
 		return nil
 	}
-	for _, name := range d.spec.CreatedNamespaces(d.cluster.Namespace) {
-		namespace := bareNamespace(name)
-		if slices.ContainsFunc(objects, func(o manifest.Object) bool { return o.Key() == namespace.Key() }) {
-			continue
-		}
+	for _, namespace := range d.createdNamespaces(objects) {
 		if live, err := d.cluster.Get(ctx, namespace.ID); err == nil && live == nil {
 			missing = append(missing, namespace)
 		}
@@ -49,12 +40,19 @@ func (d *Delivery) missingNamespaces(ctx context.Context, objects manifest.Objec
 	return missing
 }
 
-func bareNamespace(name string) manifest.Object {
-	id := namespaceID(name)
-	content := &unstructured.Unstructured{}
-	content.SetGroupVersionKind(id.GVK())
-	content.SetName(name)
-	return manifest.Object{ID: id, Content: content}
+// createdNamespaces returns the Namespaces of delivery.createNamespace that are not among some objects.
+func (d *destination) createdNamespaces(objects manifest.Objects) (created manifest.Objects) {
+	for _, name := range d.spec.CreatedNamespaces(d.cluster.Namespace) {
+		id := namespaceID(name)
+		if slices.ContainsFunc(objects, func(o manifest.Object) bool { return o.Key() == id.Key() }) {
+			continue
+		}
+		content := &unstructured.Unstructured{}
+		content.SetGroupVersionKind(id.GVK())
+		content.SetName(name)
+		created = append(created, manifest.Object{ID: id, Content: content})
+	}
+	return created
 }
 
 func namespaceID(name string) manifest.ID {

@@ -27,7 +27,7 @@ func (d *Delivery) clusterMayChange() bool { return cluster.MayChange(d.unit, un
 // A review normally compares the results of dry runs, which such a plan cannot send. So for a first delivery, the creations are
 // replaced with the manifests as they are written, in the plan and in the apply. If another Unit may replace an existing cluster,
 // the plan lists those manifests in addition to its changes, so that the apply may do either.
-func (d *Delivery) forNewCluster(resources []changeset.Resource) ([]changeset.Resource, error) {
+func (d *destination) forNewCluster(resources []changeset.Resource) ([]changeset.Resource, error) {
 	if d.spec.Delivery.Cluster == nil || d.unit.DeletionGeneration != 0 { // a teardown creates nothing
 		return resources, nil
 	}

@@ -3,6 +3,7 @@ package delivery
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -14,6 +15,11 @@ import (
 
 // PlanOffline compares the payload with the published one, without contacting a cluster.
 func (d *Delivery) PlanOffline(ctx context.Context) (driver.Plan, error) {
+	return d.offline().compareWithPublished(ctx, findings{})
+}
+
+// compareWithPublished is PlanOffline with the findings of a plan that has failed.
+func (d *destination) compareWithPublished(ctx context.Context, found findings) (driver.Plan, error) {
 	if previous := previousDelivery(ctx, d.unit); previous.ClusterName() != "" && !d.spec.External() {
 		if previous.Namespace != d.spec.Delivery.Namespace {
 			d.out.Warn("delivery.namespace changes, so objects without a namespace may be created again and the old ones pruned")
@@ -26,12 +32,12 @@ func (d *Delivery) PlanOffline(ctx context.Context) (driver.Plan, error) {
 			d.out.Warn("%s changes, so all objects may be created in another cluster", field)
 		}
 	}
-	return d.compareManifests(ctx, d.unit.Published, d.unit.Payload)
+	return d.compareManifests(ctx, d.unit.Published, d.unit.Payload, found)
 }
 
 // compareManifests plans the change from one payload to another without a cluster. Either payload may be nil.
-func (d *Delivery) compareManifests(ctx context.Context, before, after map[string][]byte) (driver.Plan, error) {
-	d.peers.cluster = nil
+func (d *destination) compareManifests(ctx context.Context, before, after map[string][]byte, found findings) (driver.Plan, error) {
+	d = &destination{Delivery: d.Delivery, peers: d.newPeers(nil, ""), cluster: d.cluster, history: d.history} // locate no peer online
 	if err := d.peers.load(ctx); err != nil {
 		return driver.Plan{}, err
 	}
@@ -50,9 +56,9 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 	}
 	d.warnAboutSkipped(next)
 	old = slices.DeleteFunc(old, d.skips)
-	for _, o := range next {
-		d.payload.declared[o.Key()] = o.ID
-	}
+	declared := idsOf(next)
+	maps.Copy(declared, d.payload.declared)
+	d.payload.declared = declared
 	changes := d.withoutExcluded(diff.Manifests(old, next), next)
 	for i, c := range changes {
 		guardedCRD := c.IsCRD() && (d.spec.Helm() || d.unit.Mode.RolledBack)
@@ -66,7 +72,7 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 		case c.Action == diff.Update && d.spec.Delivery.Recreate:
 			changes[i].Notes = []string{"replaced instead if a changed field is immutable"}
 		case c.Action == diff.Destroy:
-			v := d.pruner.judgeDeclarations(ctx, c.ID, c.Before, d.spec.Delivery.Prune)
+			v := d.pruner().judgeDeclarations(ctx, c.ID, c.Before, d.spec.Delivery.Prune)
 			if slices.ContainsFunc(old, func(o manifest.Object) bool { return o.ID == c.ID && d.payload.outlivesRelease(o) }) {
 				v = keep("Helm does not delete it either")
 			}
@@ -79,11 +85,11 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 		changes = loss.WithoutCluster(ctx, changes)
 	}
 	d.out.WarnAll(stale.Warnings(d.unit, next, changes)...)
-	return d.propose(ctx, changes)
+	return d.propose(ctx, changes, found)
 }
 
 // asApplied gives objects the namespaces and the form in which a deployment applies them, so that a review can compare the two.
-func (d *Delivery) asApplied(objects manifest.Objects, namespace string) {
+func (d *destination) asApplied(objects manifest.Objects, namespace string) {
 	for i := range objects {
 		o := &objects[i]
 		o.ID = d.cluster.WithNamespace(o.ID, cmp.Or(namespace, d.cluster.Namespace))

@@ -8,8 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
 )
 
-// A payload holds the Unit's parsed manifests, divided into regular objects and Helm hooks. Delivery.place assigns their default
-// namespace once the cluster is connected.
+// A payload holds the Unit's parsed manifests, divided into regular objects and Helm hooks.
 type payload struct {
 	spec           *unitspec.Spec
 	objects, hooks manifest.Objects
@@ -20,6 +19,15 @@ type payload struct {
 }
 
 func (p *payload) all() manifest.Objects { return slices.Concat(p.objects, p.hooks) }
+
+// idsOf returns the IDs of objects by their keys.
+func idsOf(objects manifest.Objects) map[manifest.Key]manifest.ID {
+	ids := map[manifest.Key]manifest.ID{}
+	for _, o := range objects {
+		ids[o.Key()] = o.ID
+	}
+	return ids
+}
 
 // tracked returns the declared objects that the Unit may delete later.
 func (p *payload) tracked() manifest.Objects {

@@ -74,7 +74,7 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 		return keep("it is protected by %s", protection)
 	case id.IsNamespace() && slices.Contains(systemNamespaces, id.Name):
 		return keep("it is a system namespace")
-	case id.IsCRD() && pr.rolledBack:
+	case id.IsCRD() && pr.unit.Mode.RolledBack:
 		return keep("a rollback never deletes a definition")
 	case !id.Cascades():
 		return pruneDecision{action: diff.Destroy}
@@ -94,7 +94,7 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 // CRD depends on the decisions on the objects in it, so those must be judged first.
 func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (pruneDecision, error) {
 	live := r.Before
-	applied := slices.Contains(managed.Appliers(live), pr.manager)
+	applied := slices.Contains(managed.Appliers(live), pr.peers.manager)
 	// The name alone does not prove that the Unit created the object. The proof is the recorded UID or the Unit's field manager.
 	// Without a recorded UID, an object with no field manager counts too, because the apply of a bare manifest leaves none.
 	sameUID := r.record.uid == string(live.GetUID())
@@ -184,11 +184,11 @@ func (pr *pruner) otherDeployer(o *unstructured.Unstructured) string {
 		if strings.HasPrefix(manager, managed.UnitPrefix) { // see foreignUnit
 			continue
 		}
-		if !slices.Contains(all, pr.manager) || shareFields(o, manager, pr.manager) {
+		if !slices.Contains(all, pr.peers.manager) || shareFields(o, manager, pr.peers.manager) {
 			return manager
 		}
 	}
-	if adoptedByHelm(o, pr.manager) {
+	if adoptedByHelm(o, pr.peers.manager) {
 		return "helm"
 	}
 	return ""

@@ -17,26 +17,26 @@ import (
 // not run. So this Unit applies the heir's manifest of the object, with the heir's field manager, and waits for it as the heir would. It
 // runs no hook of the heir, and writes none of its other objects.
 
-// A restoration is the write of another Unit's object, with an applier that acts as that Unit.
+// A restoration is the write of another Unit's object, with a previewer that acts as that Unit.
 type restoration struct {
 	*write
-	applier *applier
+	previewer *previewer
 }
 
 // planRestorations replaces the removals that leave an object to an idle heir with restorations, as far as that is possible.
-func (d *Delivery) planRestorations(ctx context.Context, set *changeSet, mode purpose) {
-	if !d.unit.Mode.RolledBack {
+func (pl *planner) planRestorations(ctx context.Context, set *changeSet) {
+	if !pl.unit.Mode.RolledBack {
 		return
 	}
 	for _, r := range set.removals {
 		if r.Action != diff.Move {
 			continue
 		}
-		heir := d.idleHeir(ctx, r.Before)
+		heir := pl.idleHeir(ctx, r.Before)
 		if heir == nil {
 			continue
 		}
-		if planned, ok := d.planRestoration(ctx, heir, r.Before, mode); ok {
+		if planned, ok := pl.planRestoration(ctx, heir, r.Before); ok {
 			set.restorations = append(set.restorations, planned)
 			r.decision = pruneDecision{action: diff.Move}
 			r.Action = diff.None // the restoration reports it
@@ -46,23 +46,23 @@ func (d *Delivery) planRestorations(ctx context.Context, set *changeSet, mode pu
 
 // idleHeir returns the only peer that declares a live object, if it has deployed its manifests to this cluster and has since lost the
 // object to this Unit. It returns nil otherwise.
-func (d *Delivery) idleHeir(ctx context.Context, live *unstructured.Unstructured) *peer {
-	declaring := d.peers.declaring(ctx, manifest.IDOf(live).Key())
+func (pl *planner) idleHeir(ctx context.Context, live *unstructured.Unstructured) *peer {
+	declaring := pl.peers.declaring(ctx, manifest.IDOf(live).Key())
 	if len(declaring) != 1 {
 		return nil
 	}
 	p := declaring[0]
-	isDeployed := slices.ContainsFunc(d.peers.deployers.Neighbors(), func(n driver.Neighbor) bool {
+	isDeployed := slices.ContainsFunc(pl.peers.deployers.Neighbors(), func(n driver.Neighbor) bool {
 		return n.Name == p.Name && n.State == driver.NeighborDeployed && document.Equal(n.Spec, p.Spec)
 	})
 	isIdle := isDeployed && !p.Waiting && !p.Deleting
-	if !isIdle || !d.peers.hasDeliveredHere(p) {
+	if !isIdle || !pl.peers.hasDeliveredHere(p) {
 		return nil
 	}
 	appliers := managed.Appliers(live)
-	byUnit, byHeir := slices.Contains(appliers, d.peers.manager), slices.Contains(appliers, p.manager)
+	byUnit, byHeir := slices.Contains(appliers, pl.peers.manager), slices.Contains(appliers, p.manager)
 	isLost := byUnit && !byHeir
-	isHalfRestored := byHeir && !byUnit && d.unit.Previous.Dirty // a run may have failed between the takeover and the apply
+	isHalfRestored := byHeir && !byUnit && pl.unit.Previous.Dirty // a run may have failed between the takeover and the apply
 	if !isLost && !isHalfRestored {
 		return nil
 	}
@@ -71,35 +71,34 @@ func (d *Delivery) idleHeir(ctx context.Context, live *unstructured.Unstructured
 
 // planRestoration previews the heir's manifest of a live object. ok is false unless the result is a plain update, without a conflict or
 // an error. The object then stays as it is, so that it cannot stop the rollback of the Unit's own objects.
-func (d *Delivery) planRestoration(ctx context.Context, heir *peer, live *unstructured.Unstructured, mode purpose) (_ restoration, ok bool) {
-	objects := d.regularObjectsOf(ctx, heir)
+func (pl *planner) planRestoration(ctx context.Context, heir *peer, live *unstructured.Unstructured) (_ restoration, ok bool) {
+	objects := pl.regularObjectsOf(ctx, heir)
 	i := slices.IndexFunc(objects, func(o manifest.Object) bool { return o.Key() == manifest.IDOf(live).Key() })
 	if i < 0 || !isRestorable(objects[i], heir, live) {
 		return restoration{}, false
 	}
-	registerSecrets(d.options.Clusters.Mask, objects, live.GetNamespace(), nil)
+	registerSecrets(pl.options.Clusters.Mask, objects, live.GetNamespace(), nil)
 	w := &write{object: objects[i], live: live}
-	v := d.previewerFor(heir, objects, live)
-	err := v.preview(ctx, w, mode)
+	v := pl.previewerFor(heir, objects, live)
+	err := v.preview(ctx, w, pl.mode)
 	isPlainUpdate := w.Action == diff.Update && w.dryRunErr == nil && w.conflict == nil
 	if err != nil || !isPlainUpdate {
 		return restoration{}, false
 	}
 	w.Notes = slices.Insert(w.Notes, 0, "restored for Unit "+heir.Name)
-	return restoration{write: w, applier: &applier{cluster: d.cluster, spec: v.spec, manager: v.manager, resolver: v.resolver, waiter: d.waiter,
-		out: d.out, changed: d.unit.Changed, applied: map[manifest.Key]*unstructured.Unstructured{}}}, true
+	return restoration{write: w, previewer: v}, true
 }
 
 // regularObjectsOf returns the objects of a peer, with their namespaces and without hooks. It returns none if they are unknown.
-func (d *Delivery) regularObjectsOf(ctx context.Context, p *peer) manifest.Objects {
+func (pl *planner) regularObjectsOf(ctx context.Context, p *peer) manifest.Objects {
 	all, err := p.objects()
-	at := d.peers.locate(ctx, p)
+	at := pl.peers.locate(ctx, p)
 	if err != nil || at.namespace == "" {
 		return nil
 	}
 	objects, _ := split(&p.spec, slices.Clone(all))
 	for i, o := range objects {
-		objects[i].ID = d.cluster.WithNamespace(o.ID, at.namespace)
+		objects[i].ID = pl.cluster.WithNamespace(o.ID, at.namespace)
 	}
 	return objects
 }
@@ -114,25 +113,25 @@ func isRestorable(o manifest.Object, heir *peer, live *unstructured.Unstructured
 
 // previewerFor returns a previewer that acts as the heir of a live object, and takes this Unit's fields. It neither forces conflicts nor
 // replaces the object, whatever the settings of the two Units are. objects are those of the heir.
-func (d *Delivery) previewerFor(heir *peer, objects manifest.Objects, live *unstructured.Unstructured) *previewer {
+func (pl *planner) previewerFor(heir *peer, objects manifest.Objects, live *unstructured.Unstructured) *previewer {
 	spec := heir.spec
 	spec.Delivery.ForceConflicts, spec.Delivery.Recreate = false, false
 	id := manifest.IDOf(live)
 	delivered := &history{digest: spec.Materialization.Digest,
 		owned: map[manifest.Key]record{id.Key(): {id: id, uid: string(live.GetUID()), delivered: true}}}
-	leaving := &peer{manager: d.peers.manager} // it declares nothing, so it has given the object up
-	others := &peers{unit: d.unit, spec: &spec, manager: heir.manager, deployers: d.peers.deployers, all: []*peer{leaving}}
-	versions := d.previewer.versions // the release that is undone is one of this Unit
-	resolver := managed.NewConflictResolver(d.cluster, slices.Concat(d.payload.objects, objects), d.prunes, d.unit.Mode, versions)
-	return &previewer{cluster: d.cluster, spec: &spec, manager: heir.manager, resolver: resolver, history: delivered, versions: versions,
-		peers: others, out: d.out, judge: d.previewer.judge}
+	leaving := &peer{manager: pl.peers.manager} // it declares nothing, so it has given the object up
+	others := &peers{unit: pl.unit, spec: &spec, manager: heir.manager, deployers: pl.peers.deployers, all: []*peer{leaving}}
+	versions := pl.previewer.versions // the release that is undone is one of this Unit
+	resolver := managed.NewConflictResolver(pl.cluster, slices.Concat(pl.payload.objects, objects), pl.prunes, pl.unit.Mode, versions)
+	return &previewer{cluster: pl.cluster, spec: &spec, manager: heir.manager, resolver: resolver, history: delivered, versions: versions,
+		peers: others, out: pl.out, judge: pl.previewer.judge}
 }
 
 // warnAboutIdleHeirs names the objects that the removals leave to a Unit that will not apply them.
-func (d *Delivery) warnAboutIdleHeirs(ctx context.Context, removals []*removal) {
+func (pl *planner) warnAboutIdleHeirs(ctx context.Context, removals []*removal) {
 	for _, r := range removals {
 		if r.Action == diff.Move {
-			d.out.WarnAll(d.peers.deployers.IdleHeirWarnings(ctx, r.Before)...)
+			pl.out.WarnAll(pl.peers.deployers.IdleHeirWarnings(ctx, r.Before)...)
 		}
 	}
 }

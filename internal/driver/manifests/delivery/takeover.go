@@ -79,21 +79,21 @@ func (v *previewer) redundantFields(ctx context.Context, live *unstructured.Unst
 }
 
 // warnAboutUnadopted warns about the objects that Argo CD or Flux will still have fields of after the release.
-func (d *Delivery) warnAboutUnadopted(set *changeSet) {
+func (pl *planner) warnAboutUnadopted(set *changeSet) {
 	unadopted := managed.Unadopted{}
 	for _, w := range set.writes {
 		if w.keepsObject() {
 			unadopted.Add(w.ID, w.takeover.UnadoptedTools(w.object.Body(), w.live))
 		}
 	}
-	d.out.WarnAll(unadopted.Warnings(d.unit)...)
+	pl.out.WarnAll(unadopted.Warnings(pl.unit)...)
 }
 
 // warnAboutEdits names the manual edits that the release leaves in its objects.
-func (d *Delivery) warnAboutEdits(set *changeSet) {
+func (pl *planner) warnAboutEdits(set *changeSet) {
 	for _, w := range set.writes {
 		if w.keepsObject() {
-			d.out.WarnAll(w.takeover.EditWarnings(w.object.Body(), nil, w.live, d.spec.Delivery.KubeContext)...)
+			pl.out.WarnAll(w.takeover.EditWarnings(w.object.Body(), nil, w.live, pl.spec.Delivery.KubeContext)...)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // versions returns the history of the Unit's manifests. It is read from Git at the first call.
-func (d *Delivery) versions() managed.History {
+func (d *destination) versions() managed.History {
 	var once sync.Once
 	var all map[manifest.Key][]managed.Version
 	return func(ctx context.Context, key manifest.Key) []managed.Version {
@@ -20,7 +20,7 @@ func (d *Delivery) versions() managed.History {
 	}
 }
 
-func (d *Delivery) readVersions(ctx context.Context) map[manifest.Key][]managed.Version {
+func (d *destination) readVersions(ctx context.Context) map[manifest.Key][]managed.Version {
 	changesNothing := d.history.digest == d.spec.Materialization.Digest && !d.unit.Mode.Approximate && !d.unit.Previous.Dirty
 	if changesNothing || d.unit.Previous.Payloads == nil {
 		return nil
@@ -41,7 +41,7 @@ func (d *Delivery) readVersions(ctx context.Context) map[manifest.Key][]managed.
 
 // countAttempts returns how many of the newest payloads were published since the delivered one, if any run since has failed. The very
 // newest may have the delivered digest again, because it is the rollback or revert of the others.
-func (d *Delivery) countAttempts(payloads []driver.PublishedPayload) int {
+func (d *destination) countAttempts(payloads []driver.PublishedPayload) int {
 	if !d.unit.Previous.Dirty {
 		return 0
 	}
@@ -57,7 +57,7 @@ func (d *Delivery) countAttempts(payloads []driver.PublishedPayload) int {
 }
 
 // deployedObjects returns the objects and hooks of the last complete delivery, or none if its payload is unavailable. It may fetch.
-func (d *Delivery) deployedObjects(ctx context.Context) manifest.Objects {
+func (d *destination) deployedObjects(ctx context.Context) manifest.Objects {
 	if d.unit.Previous.Payloads == nil {
 		return nil
 	}

@@ -42,8 +42,7 @@ type waiter struct {
 	// waiting is called when a wait begins.
 	waiting func()
 	// reruns has the remedy for each Job that had failed before the release.
-	reruns map[manifest.Key]string
-	// watcher is set by Delivery.begin.
+	reruns  map[manifest.Key]string
 	watcher *rollout.Watcher
 }
 
