@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver/helm/helmclient"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -152,8 +153,8 @@ func (d *deployer) applyCRDs(ctx context.Context) error {
 	if len(bodies) == 0 {
 		return nil
 	}
-	client := d.helm.objects
-	crds, err := build(client, bodies...)
+	client := d.helm.Objects
+	crds, err := helmclient.Build(client, bodies...)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 // lookup returns Helm's template function "lookup", extended to register the data of the Secrets that it finds for redaction. If
 // vary is set, the function returns altered Secret data of the same form, which shows the fields that depend on it.
 func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name string) (tree, error), error) {
-	config, err := rd.helm.config.RESTClientGetter.ToRESTConfig()
+	config, err := rd.helm.Config.RESTClientGetter.ToRESTConfig()
 	if err != nil {
 		return nil, err
 	}

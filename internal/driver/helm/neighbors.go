@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/helm/helmclient"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
@@ -54,19 +55,13 @@ type neighbors struct {
 	*liveRelease
 
 	mu      sync.Mutex
-	queries map[revisionQuery]history
-}
-
-// A revisionQuery selects the revisions in a namespace. The release's name and the status are optional filters.
-type revisionQuery struct {
-	deployers.Release
-	status status.Status
+	queries map[helmclient.Query]history
 }
 
 // stillHas reports whether a release has an object in its deployed revision or in a later one. A release whose records these
 // credentials cannot read is assumed to have it.
 func (n *neighbors) stillHas(other deployers.Release, id manifest.ID) (bool, error) {
-	revisions, err := n.revisions(revisionQuery{Release: other})
+	revisions, err := n.revisions(helmclient.Query{Release: other})
 	if cluster.IsDenied(err) {
 		return true, nil
 	}
@@ -77,9 +72,9 @@ func (n *neighbors) stillHas(other deployers.Release, id manifest.ID) (bool, err
 // deployed revisions of other releases count. If rolledBack is set, all their revisions count: the rollback may undo the object's
 // move from that release, which needs the object again once it is rolled back too.
 func (n *neighbors) heir(id manifest.ID, rolledBack bool) (*deployers.Release, error) {
-	query := revisionQuery{Release: deployers.Release{Namespace: n.spec.Namespace}}
+	query := helmclient.Query{Release: deployers.Release{Namespace: n.spec.Namespace}}
 	if !rolledBack {
-		query.status = status.StatusDeployed
+		query.Status = status.StatusDeployed
 	}
 	revisions, err := n.revisions(query)
 	for _, revision := range revisions {
@@ -91,13 +86,13 @@ func (n *neighbors) heir(id manifest.ID, rolledBack bool) (*deployers.Release, e
 }
 
 // revisions returns the revisions that match a query, from the cache if possible.
-func (n *neighbors) revisions(query revisionQuery) (history, error) {
+func (n *neighbors) revisions(query helmclient.Query) (history, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if revisions, known := n.queries[query]; known {
 		return revisions, nil
 	}
-	revisions, err := n.helm.query(query)
+	revisions, err := n.helm.Revisions(query)
 	if err != nil {
 		return nil, cluster.Error("read the releases in "+query.Namespace, err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/helm/helmclient"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 )
@@ -108,12 +109,13 @@ func sameKubeconfig(first, second *document.Node) bool {
 
 // claim labels the newest revision as this Unit's. Upgrades do that themselves, but a rollback copies the labels of its target.
 func (s *liveRelease) claim() error {
-	revisions, err := s.helm.history(s.spec.ReleaseName)
+	stored, err := s.helm.Revisions(helmclient.Query{Release: s.spec.release()})
+	revisions := history(stored)
 	if err != nil || len(revisions) == 0 || revisions.owner() == s.self {
 		return err
 	}
 	maps.Copy(revisions.last().Labels, s.self.labels())
-	return s.helm.config.Releases.Update(revisions.last())
+	return s.helm.Config.Releases.Update(revisions.last())
 }
 
 // managedByLabel is the label that Helm requires of the objects of a release, besides its annotations.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/helm/helmclient"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 )
 
@@ -64,9 +65,9 @@ func (a advisor) unownedReleases(ctx context.Context) (map[string]string, error)
 	const shown = 5
 	for i, namespace := range slices.Sorted(maps.Keys(releases)) {
 		other := deployers.Release{Namespace: namespace, Name: a.spec.ReleaseName}
-		revisions, err := a.helm.query(revisionQuery{Release: other, status: status.StatusDeployed})
+		revisions, err := a.helm.Revisions(helmclient.Query{Release: other, Status: status.StatusDeployed})
 		if err == nil && len(revisions) > 0 {
-			releases[namespace] = revisions.last().Namespace
+			releases[namespace] = revisions[0].Namespace
 		}
 		if i >= shown && releases[namespace] != a.spec.Namespace {
 			delete(releases, namespace)

@@ -231,7 +231,7 @@ func lastRevision(fields string, edit func(*release.Release)) func(*world) {
 		o, err := w.driver().connect(w.t.Context(), unitOf(w.t, "", fields), &redactor{})
 		must(w.t, err)
 		edit(o.history.last())
-		must(w.t, o.helm.config.Releases.Update(o.history.last()))
+		must(w.t, o.helm.Config.Releases.Update(o.history.last()))
 	}
 }
 

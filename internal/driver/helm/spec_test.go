@@ -72,3 +72,22 @@ func TestSecretValuesAreSetByPointer(t *testing.T) {
 		}
 	}
 }
+
+func TestTeardownNeedsOnlyTheSecretsThatConnect(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		op              driver.Operation
+		fields, pointer string
+		want            driver.SecretNeed
+	}{
+		{driver.OpApply, "", "/secretValues/a", driver.SecretRequired},
+		{driver.OpTeardown, "", "/secretValues/a", driver.SecretUnused},
+		{driver.OpTeardown, "", "/cluster/token", driver.SecretRequired},
+		{driver.OpTeardown, "", "/secretEnv/KUBECONFIG", driver.SecretRequired},
+		{driver.OpTeardown, "deletionPolicy: orphan", "/cluster/token", driver.SecretUnused},
+	} {
+		if got := New(Options{}).SecretNeed(c.op, driver.Unit{Spec: specOf(t, c.fields)}, c.pointer); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

@@ -60,7 +60,7 @@ func TestUndo(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			return o.helm.config.Releases.Create(revisionOf(3, "deployed", aTwo))
+			return o.helm.Config.Releases.Create(revisionOf(3, "deployed", aTwo))
 		})
 	}
 	runScenarios(t, deployingOrUndoing, map[string]scenario{

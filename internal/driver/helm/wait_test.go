@@ -26,7 +26,7 @@ func TestWaitReadsEightWorkloadsAtOnce(t *testing.T) {
 	w.Apply("helm", workloads)
 	o, err := w.driver().connect(t.Context(), unitOf(t, "", ""), &redactor{})
 	must(t, err)
-	objects, err := o.helm.objects.Build(strings.NewReader(workloads), false)
+	objects, err := o.helm.Objects.Build(strings.NewReader(workloads), false)
 	must(t, err)
 
 	var requests atomic.Int32
@@ -39,7 +39,7 @@ func TestWaitReadsEightWorkloadsAtOnce(t *testing.T) {
 		<-allRequested.Done()
 		return nil
 	})
-	client := writingClient{Client: o.helm.objects, deployer: &deployer{waiting: func() {}}}
+	client := writingClient{Client: o.helm.Objects, deployer: &deployer{waiting: func() {}}}
 	waiter := observingWaiter{client: client, strategy: kube.StatusWatcherStrategy}
 	err = waiter.call(t.Context(), kube.Waiter.Wait, objects, hosttest.Timeout)
 	if got := requests.Load(); err != nil || got < count {

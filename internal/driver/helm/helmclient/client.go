@@ -1,4 +1,5 @@
-package helm
+// Package helmclient connects Helm's library to a cluster, and reads the revisions that Helm stores there. It knows no Unit and no chart.
+package helmclient
 
 import (
 	"bytes"
@@ -12,7 +13,7 @@ import (
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/chart/common"
 	"helm.sh/helm/v4/pkg/kube"
-	releaser "helm.sh/helm/v4/pkg/release"
+	status "helm.sh/helm/v4/pkg/release/common"
 	release "helm.sh/helm/v4/pkg/release/v1"
 	releaseutil "helm.sh/helm/v4/pkg/release/v1/util"
 	"helm.sh/helm/v4/pkg/storage"
@@ -26,26 +27,28 @@ import (
 	"k8s.io/client-go/transport"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 )
 
 // recordGrace is how long Helm may still write its history after a cancellation, to record the revision as failed.
 const recordGrace = 5 * time.Second
 
-// A client connects Helm to one namespace of a cluster.
+// A Client connects Helm to one namespace of a cluster.
 //
 // Helm's actions cannot be cancelled reliably: some ignore their context, and others return but go on working in a goroutine. So
 // the client's HTTP transport fails all requests once the context has ended.
-type client struct {
-	config *action.Configuration
+type Client struct {
+	// Config is the configuration of Helm's actions.
+	Config *action.Configuration
 	core   corev1.CoreV1Interface
-	// objects reads and writes the release's objects.
-	objects *kube.Client
+	// Objects reads and writes the release's objects.
+	Objects *kube.Client
 	// dryRun sends patches as dry runs, and refuses all other writes.
 	dryRun *kube.Client
 }
 
-// newClient returns a client whose requests end with ctx. Only the requests for Helm's history may continue, for recordGrace.
-func newClient(ctx context.Context, c *cluster.Cluster, namespace string, log io.Writer) (*client, error) {
+// New returns a Client whose requests end with ctx. Only the requests for Helm's history may continue, for recordGrace.
+func New(ctx context.Context, c *cluster.Cluster, namespace string, log io.Writer) (*Client, error) {
 	recording, stop := context.WithCancel(context.WithoutCancel(ctx))
 	context.AfterFunc(ctx, func() { time.AfterFunc(recordGrace, stop) })
 	forStorage, err := getter{c, namespace, until(recording)}.ToRESTConfig()
@@ -63,32 +66,28 @@ func newClient(ctx context.Context, c *cluster.Cluster, namespace string, log io
 	config.KubeClient = objects
 	config.Releases = storage.Init(helmstorage.NewSecrets(core.Secrets(namespace)))
 	config.HookOutputFunc = func(_, _, _ string) io.Writer { return log }
-	return &client{config: config, core: core, objects: objects, dryRun: kube.New(getter{c, namespace, transport.Wrappers(until(ctx), dryRun)})}, nil
+	return &Client{Config: config, core: core, Objects: objects, dryRun: kube.New(getter{c, namespace, transport.Wrappers(until(ctx), dryRun)})}, nil
 }
 
-// history returns the revisions of a release.
-func (c *client) history(name string) (history, error) {
-	return historyOf(c.config.Releases.History(name))
+// A Query selects the revisions in a namespace. The release's name and the status are optional filters.
+type Query struct {
+	deployers.Release
+	Status status.Status
 }
 
-// query returns the revisions that match q, whichever release they belong to.
-func (c *client) query(q revisionQuery) (history, error) {
+// Revisions returns the revisions that match q, newest first.
+func (c *Client) Revisions(q Query) (revisions []*release.Release, _ error) {
 	labels := map[string]string{"owner": "helm"}
 	if q.Name != "" {
 		labels["name"] = q.Name
 	}
-	if q.status != "" {
-		labels["status"] = q.status.String()
+	if q.Status != "" {
+		labels["status"] = q.Status.String()
 	}
-	return historyOf(helmstorage.NewSecrets(c.core.Secrets(q.Namespace)).Query(labels))
-}
-
-// historyOf converts the result of a query of Helm's storage.
-func historyOf(stored []releaser.Releaser, err error) (history, error) {
+	stored, err := helmstorage.NewSecrets(c.core.Secrets(q.Namespace)).Query(labels)
 	if err != nil && !errors.Is(err, helmstorage.ErrReleaseNotFound) {
 		return nil, err
 	}
-	var revisions history
 	for _, s := range stored {
 		revision, ok := s.(*release.Release)
 		if !ok || revision.Info == nil {
@@ -100,10 +99,10 @@ func historyOf(stored []releaser.Releaser, err error) (history, error) {
 	return revisions, nil
 }
 
-// dryRunPatch returns the object as a client-side apply of body would leave it. original is the manifest that was applied before.
+// DryRunPatch returns the object as a client-side apply of body would leave it. original is the manifest that was applied before.
 // The patch is a three-way merge even for a custom resource, for which Helm would ignore the live object.
-func (c *client) dryRunPatch(original, body *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	targets, err := build(c.dryRun, body)
+func (c *Client) DryRunPatch(original, body *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	targets, err := Build(c.dryRun, body)
 	if err != nil {
 		return nil, err
 	}
@@ -120,8 +119,8 @@ func (c *client) dryRunPatch(original, body *unstructured.Unstructured) (*unstru
 	return nil, fmt.Errorf("the server returned a %T", targets[0].Object)
 }
 
-// build converts manifests to the form that Helm's client takes.
-func build(c *kube.Client, bodies ...*unstructured.Unstructured) (kube.ResourceList, error) {
+// Build converts manifests to the form that Helm's client takes.
+func Build(c *kube.Client, bodies ...*unstructured.Unstructured) (kube.ResourceList, error) {
 	var text bytes.Buffer
 	for _, body := range bodies {
 		data, err := body.MarshalJSON()
@@ -133,9 +132,9 @@ func build(c *kube.Client, bodies ...*unstructured.Unstructured) (kube.ResourceL
 	return c.Build(&text, false)
 }
 
-// capabilitiesOf returns the Kubernetes version and the API versions that templates see as .Capabilities. It uses the cluster's
+// Capabilities returns the Kubernetes version and the API versions that templates see as .Capabilities. It uses the cluster's
 // cached API discovery, so they are as before the action.
-func capabilitiesOf(c *cluster.Cluster) (*common.Capabilities, error) {
+func Capabilities(c *cluster.Cluster) (*common.Capabilities, error) {
 	discovery, err := c.ToDiscoveryClient()
 	if err != nil {
 		return nil, err
