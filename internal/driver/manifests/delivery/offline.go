@@ -88,6 +88,15 @@ func (d *destination) compareManifests(ctx context.Context, before, after map[st
 	return d.propose(ctx, changes, found)
 }
 
+// survivesExternalPruning reports whether the other controller keeps an object that leaves the manifests of a release. Which controller
+// that is, is known only with an observer.
+func (d *Delivery) survivesExternalPruning(c diff.Change) bool {
+	if c.Action != diff.Destroy || d.unit.DeletionGeneration != 0 {
+		return false
+	}
+	return manifest.ArgoCDKeeps(c.Before) || (d.spec.Delivery.Observer == nil && manifest.FluxKeeps(c.Before))
+}
+
 // asApplied gives objects the namespaces and the form in which a deployment applies them, so that a review can compare the two.
 func (d *destination) asApplied(objects manifest.Objects, namespace string) {
 	for i := range objects {

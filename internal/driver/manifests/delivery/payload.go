@@ -43,6 +43,10 @@ func (p *payload) outlivesRelease(o manifest.Object) bool {
 	return o.FromCRDDirectory() || (irreplaceable(o.ID) && o.IsHook())
 }
 
+// irreplaceable reports whether a delivery never recreates an object, and never prunes it as a hook, even with an approval. Other
+// objects that hold data, such as an immutable Secret, get the content of their manifest back, so the policy decides about them.
+func irreplaceable(id manifest.ID) bool { return id.IsVolume() || id.Cascades() }
+
 // manifestProtections returns the reasons for which a teardown keeps objects even if their live state shows none.
 func (p *payload) manifestProtections() map[manifest.Key]string {
 	reasons := map[manifest.Key]string{}
