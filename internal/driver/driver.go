@@ -102,6 +102,13 @@ type SecretLister interface {
 	Secrets(source fs.FS, spec, result *document.Node) ([]string, error)
 }
 
+// A ModuleReader reads the code of modules. Units of other kinds may run such code too, so callers ask every driver.
+type ModuleReader interface {
+	// ModuleParts returns the parts that a file declares for its module, and one entry for each use of a part of another module. A part is
+	// "variable NAME" or "output NAME". A file in another language has none.
+	ModuleParts(name string, data []byte) (declared, used []string)
+}
+
 // A Registry finds drivers by Unit kind.
 type Registry map[string]Driver
 

@@ -25,12 +25,13 @@ import (
 type simulator struct {
 	driver.Driver
 	driver.VersionLocker
+	driver.ModuleReader
 	cloud *cloud
 }
 
 func newSimulator(c *cloud) simulator {
 	tool := terraform.New(terraform.Options{})
-	return simulator{Driver: tool, VersionLocker: tool, cloud: c}
+	return simulator{Driver: tool, VersionLocker: tool, ModuleReader: tool, cloud: c}
 }
 
 // statePrefix precedes the cloud's key in a backend path.

@@ -144,7 +144,7 @@ func (c *comparer) changesBetween(ctx context.Context, u *unit, from, to string)
 // branchFrom returns the request's history since the commit of a Unit's code. shared are the shared files that differ between the two.
 func (c *comparer) branchFrom(ctx context.Context, u *unit, code string, shared []string) (picks.Branch, error) {
 	fork, err := c.forkOf(ctx, u, code)
-	return picks.Branch{Store: c.reader.Store, Code: code, Fork: fork, Head: c.requestedRevision(u), Unreleased: shared}, err
+	return picks.Branch{Store: c.reader.Store, Drivers: c.reader.Drivers, Code: code, Fork: fork, Head: c.requestedRevision(u), Unreleased: shared}, err
 }
 
 // forkOf returns the newest commit in the histories of both another commit and the request's files of a Unit, or "".

@@ -16,13 +16,15 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lists"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // A Branch is the first-parent history of a commit since the code that a Unit gets.
 type Branch struct {
-	Store *gitstate.Store
+	Store   *gitstate.Store
+	Drivers driver.Registry
 	// Code is the commit of that code, and Fork the newest commit that is also in the history of Head, or "".
 	Code, Fork, Head string
 	// Unreleased are the Unit's shared files that differ between Code and Head, sorted.
@@ -52,10 +54,25 @@ func (e Edit) OnlyAdds() bool {
 	return e.after.BlobID(e.File) != "" && onlyAdds(read(e.before, e.File), read(e.after, e.File))
 }
 
-// sensitiveNames returns the names that tie the edit to unreleased code which mentions them.
-func (e Edit) sensitiveNames() []string {
+// sensitiveNames returns the names that tie the edit to unreleased code which mentions them. An environment may have a root module of its
+// own. Unlike a var file, that fails if it uses a part of a shared module which is not released.
+func (e Edit) sensitiveNames(drivers driver.Registry) []string {
 	before, after := read(e.before, e.File), read(e.after, e.File)
-	return append(removedNames(before, after), newUses(e.File, before, after)...)
+	_, used := newParts(drivers, e.File, before, after)
+	return append(removedNames(before, after), used...)
+}
+
+// newParts returns the variables and outputs that a file has gained, and those of other modules that it uses more often than before.
+func newParts(drivers driver.Registry, file, before, after string) (declared, used []string) {
+	for _, d := range drivers {
+		if reader, reads := d.(driver.ModuleReader); reads {
+			declaredBefore, usedBefore := reader.ModuleParts(file, []byte(before))
+			declaredAfter, usedAfter := reader.ModuleParts(file, []byte(after))
+			declared = append(declared, removed(declaredAfter, declaredBefore)...)
+			used = append(used, removed(usedAfter, usedBefore)...)
+		}
+	}
+	return declared, used
 }
 
 // Edits returns the edits of some sorted files, oldest first.
@@ -76,7 +93,7 @@ func (b Branch) Edits(ctx context.Context, files []string) ([]Edit, error) {
 					return nil, err
 				}
 				if e.BelongsTo = together; !e.Waits() {
-					if e.BelongsTo, err = mentioning(e.sensitiveNames(), mentions); err != nil {
+					if e.BelongsTo, err = mentioning(e.sensitiveNames(b.Drivers), mentions); err != nil {
 						return nil, err
 					}
 				}
@@ -152,7 +169,8 @@ func (b Branch) mentions(ctx context.Context, files []string) (map[string][]stri
 	byWord := map[string][]string{}
 	for _, file := range files {
 		before, after := read(code, file), read(head, file)
-		for _, word := range append(changedWords(before, after), newDeclarations(file, before, after)...) {
+		declared, _ := newParts(b.Drivers, file, before, after)
+		for _, word := range append(changedWords(before, after), declared...) {
 			byWord[word] = append(byWord[word], file)
 		}
 	}

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
 // file returns the text whose lines are separated by "|".
@@ -62,7 +65,8 @@ func TestPatch(t *testing.T) {
 func TestUseOfANewPartOfAModule(t *testing.T) {
 	t.Parallel()
 	const before = `module "m" {|  size = 1|}`
-	declared := newDeclarations("m/main.tf", file(`variable "size" {}`), file(`variable "size" { default = 1 }|variable "q" {}|output "url" {}`))
+	drivers := driver.NewRegistry(&terraform.Driver{})
+	declared, _ := newParts(drivers, "m/main.tf", file(`variable "size" {}`), file(`variable "size" { default = 1 }|variable "q" {}|output "url" {}`))
 	for _, c := range []struct{ name, path, after, want string }{
 		{"a new argument", "main.tf", `module "m" {|  size = 1|  q    = 1|}`, "variable q"},
 		{"a new output", "main.tf", before + `|locals { a = module.m[0].url }`, "output url"},
@@ -71,7 +75,8 @@ func TestUseOfANewPartOfAModule(t *testing.T) {
 		{"an argument of a resource", "main.tf", before + `|resource "a" "b" {|  q = 1|}`, ""},
 		{"a var file", "prod.tfvars", `module "m" {|  q = 1|}`, ""},
 	} {
-		got := slices.DeleteFunc(newUses(c.path, file(before), file(c.after)), func(part string) bool { return !slices.Contains(declared, part) })
+		_, used := newParts(drivers, c.path, file(before), file(c.after))
+		got := slices.DeleteFunc(used, func(part string) bool { return !slices.Contains(declared, part) })
 		if strings.Join(got, ", ") != c.want {
 			t.Errorf("%s: want %q, got %q", c.name, c.want, got)
 		}

@@ -164,13 +164,7 @@ func movedFrom(body hcl.Body) (sources []string) {
 		if diagnostics.HasErrors() {
 			continue
 		}
-		names := []string{steps.RootName()}
-		for _, step := range steps {
-			if attribute, isName := step.(hcl.TraverseAttr); isName {
-				names = append(names, attribute.Name)
-			}
-		}
-		sources = append(sources, strings.Join(names, "."))
+		sources = append(sources, strings.Join(namesOf(steps), "."))
 	}
 	return sources
 }
