@@ -6,8 +6,8 @@ import (
 	"io"
 	"os"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/tftext"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
 // A heldText withholds the output of terraform plan from the log until it can be redacted.
@@ -26,7 +26,7 @@ type heldText struct {
 // Write takes whole lines. It never fails, because logging must not stop the tool.
 func (h *heldText) Write(line []byte) (int, error) {
 	if h.file == nil && h.err == nil {
-		if !mayHoldValue(line) && !plans.IsHeading(line) {
+		if !mayHoldValue(line) && !tftext.KindOf(string(line)).IsHeading() {
 			return h.log.Write(line)
 		}
 		h.file, h.err = os.OpenFile(h.path, os.O_CREATE|os.O_RDWR|os.O_TRUNC, privateFile)

@@ -22,7 +22,7 @@ type Plan struct {
 // A Block is the change of one resource, or the text between such changes.
 type Block struct {
 	Role Role
-	// Address and Action are set for a Resource, whose first line is its heading.
+	// Address and Action are set for a Resource, whose first line is its heading. The action on a data source is "read".
 	Address string
 	Action  changeset.Action
 	Lines   []Line
@@ -44,9 +44,6 @@ const (
 	Legend               // Terraform's introduction, which says nothing about this plan
 	Total                // Terraform's count of the changes
 )
-
-// readData is the action on a data source. The other actions are those of the drivers' changes.
-const readData changeset.Action = "read"
 
 // readers has the reader for each kind of Unit whose plans are not plain text.
 var readers = map[string]func(lines []string) []Block{

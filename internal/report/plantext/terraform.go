@@ -1,48 +1,12 @@
 package plantext
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/base/tftext"
 )
-
-// Patterns for the lines that start a block. Values are indented further, so they cannot match.
-var (
-	legendStart     = regexp.MustCompile(`^(Terraform|OpenTofu) (used the selected providers |will perform the following actions:$)`)
-	totalLine       = regexp.MustCompile(`^Plan: \d+ to `)
-	resourceHeading = regexp.MustCompile(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object \w+\))? (.*)`)
-)
-
-// Patterns for the lines of a resource.
-var (
-	// valueEnd matches the end of an old value of several lines, which the new value follows.
-	valueEnd = regexp.MustCompile(`^ +([\]})]|EOT) -> `)
-	// itemName matches an unchanged attribute by which Terraform identifies a nested block or object.
-	itemName = regexp.MustCompile(`^ {12,}(name|id) += `)
-	// alignment matches a name and the padding after it, which depends on the resource's other attributes.
-	alignment = regexp.MustCompile(`^( +(?:[-+~] )?(?:[\w-]+|"(?:[^"\\]|\\.)*")) += `)
-)
-
-// actionPhrases are the words after the address in a resource's heading. Changes outside Terraform have other words, and so stay in the
-// remark that introduces them.
-var actionPhrases = []struct {
-	prefix string
-	action changeset.Action
-}{
-	{"will be created", changeset.Create},
-	{"will be updated", changeset.Update},
-	{"will be destroyed", changeset.Destroy},
-	{"must be replaced", changeset.Replace},
-	{"will be replaced", changeset.Replace},
-	{"is tainted", changeset.Replace},
-	{"will no longer be managed", changeset.Forget},
-	{"will be removed from", changeset.Forget},
-	{"has moved to", changeset.Move},
-	{"will be imported", changeset.Import},
-	{"will be read", readData},
-}
 
 // readTerraform reads the plan that Terraform or OpenTofu prints.
 func readTerraform(lines []string) (blocks []Block) {
@@ -61,18 +25,13 @@ func readTerraform(lines []string) (blocks []Block) {
 
 // terraformBlock returns the empty block that a line would start.
 func terraformBlock(line string) Block {
-	switch {
-	case legendStart.MatchString(line):
+	switch l := tftext.Parse(line); {
+	case l.Kind == tftext.Legend, l.Kind == tftext.Actions:
 		return Block{Role: Legend}
-	case totalLine.MatchString(line):
+	case l.Kind == tftext.Totals:
 		return Block{Role: Total}
-	}
-	if m := resourceHeading.FindStringSubmatch(line); m != nil {
-		for _, phrase := range actionPhrases {
-			if strings.HasPrefix(m[2], phrase.prefix) {
-				return Block{Role: Resource, Address: m[1], Action: phrase.action}
-			}
-		}
+	case l.Action != "": // a change outside Terraform has none, and so stays in the remark that introduces it
+		return Block{Role: Resource, Address: l.Address, Action: changeset.Action(l.Action)}
 	}
 	return Block{Role: Remark}
 }
@@ -98,15 +57,15 @@ const resourceIndent = 2
 // addTerraform marks and adds the lines of a block.
 func (b *Block) addTerraform(lines []string) {
 	for i := 0; i < len(lines); i++ {
-		line := lines[i]
-		mark := terraformMark(line)
-		b.add(line, mark)
-		namesResource := i == 0 || strings.HasPrefix(line, "  ~ resource ")
-		isSignificant := mark != Context || itemName.MatchString(line)
+		l := tftext.Parse(lines[i])
+		mark := terraformMark(l)
+		b.add(l.Text, mark)
+		namesResource := i == 0 || strings.HasPrefix(l.Text, "  ~ resource ")
+		isSignificant := mark != Context || namesItem(l)
 		if b.Action == changeset.Update && isSignificant && !namesResource {
-			b.signature = append(b.signature, alignment.ReplaceAllString(line, "$1 = "))
+			b.signature = append(b.signature, withoutPadding(l))
 		}
-		for _, text := range heredoc(Line{line, mark}, lines[i+1:]) {
+		for _, text := range heredoc(l, lines[i+1:]) {
 			b.add(text.Text, text.Mark)
 			if text.Mark != Context {
 				b.signature = append(b.signature, text.Text)
@@ -116,47 +75,32 @@ func (b *Block) addTerraform(lines []string) {
 	}
 }
 
-// symbols are the marks of Terraform's symbols.
-var symbols = map[string]Mark{"+": Added, "-": Removed, "~": Changed}
+// symbols are the marks of Terraform's symbols. A replacement counts as a removal.
+var symbols = map[string]Mark{"+": Added, "-": Removed, "~": Changed, "-/+": Removed, "+/-": Removed}
 
-// terraformMark returns the mark of a line by its first word. A replacement counts as a removal.
-func terraformMark(line string) Mark {
-	word, _, _ := strings.Cut(strings.TrimLeft(line, " "), " ")
-	isReplacement := strings.HasPrefix(line, "-/+ ") || strings.HasPrefix(line, "+/- ")
-	isNote := word == "#" && !strings.HasSuffix(line, " hidden)")
-	switch {
-	case isReplacement:
-		return Removed
-	case isNote || valueEnd.MatchString(line):
+// terraformMark returns the mark of a line outside a heredoc.
+func terraformMark(l tftext.Line) Mark {
+	isNote := strings.HasPrefix(strings.TrimLeft(l.Text, " "), "# ") && !strings.HasSuffix(l.Text, " hidden)")
+	if isNote || l.EndsOldValue() {
 		return Detail
 	}
-	return symbols[word]
+	return symbols[l.Symbol]
 }
 
-// heredoc returns the text of the heredoc that a line opens, if any. The text can look like anything, so only columns count. It is
-// indented by four more than the attribute's name and the closing EOT, and its symbols by two:
-//
-//	~ packages = <<-EOT
-//	      - unchanged
-//	    + - added
-//	  EOT
-func heredoc(opening Line, following []string) (text []Line) {
-	if !opensHeredoc(opening.Text) {
+// heredoc returns the text of the heredoc that a line opens, if any.
+func heredoc(opening tftext.Line, following []string) (text []Line) {
+	if !opening.OpensHeredoc() {
 		return nil
 	}
-	column := nameColumn(opening.Text)
 	for _, line := range following {
-		if !isNested(line, column) {
+		if opening.ClosesHeredoc(line) {
 			break
 		}
-		mark := Context
-		if indentOf(line) == column+2 {
-			mark = terraformMark(line)
-		}
-		text = append(text, Line{line, mark})
+		margin := opening.HeredocMargin(line + " ") // an empty line may end with its symbol
+		text = append(text, Line{line, symbols[strings.TrimSpace(margin)]})
 	}
 	hasSymbols := slices.ContainsFunc(text, func(l Line) bool { return l.Mark != Context })
-	if opening.Mark != Context && !hasSymbols { // the value is added or removed as a whole
+	if terraformMark(opening) != Context && !hasSymbols { // the value is added or removed as a whole
 		for i := range text {
 			text[i].Mark = Detail
 		}
@@ -164,15 +108,16 @@ func heredoc(opening Line, following []string) (text []Line) {
 	return text
 }
 
-// forcesReplacement ends the line of an attribute that cannot be updated in place.
-const forcesReplacement = " # forces replacement"
-
-func opensHeredoc(line string) bool {
-	return strings.HasSuffix(strings.TrimSuffix(line, forcesReplacement), "<<-EOT")
+// namesItem reports whether a line is an unchanged attribute by which Terraform identifies a nested block or object.
+func namesItem(l tftext.Line) bool {
+	const nestedColumn = 12
+	return l.Symbol == "" && l.Column >= nestedColumn && (l.Name == "name" || l.Name == "id")
 }
 
-// isNested reports whether a line continues the value of an attribute whose name starts in a column.
-func isNested(line string, column int) bool { return line == "" || indentOf(line) > column }
-
-// nameColumn returns the column in which a line continues after its symbol.
-func nameColumn(line string) int { return len(line) - len(strings.TrimLeft(line, " +-~")) }
+// withoutPadding returns a line without the spaces after its name, which depend on the resource's other attributes.
+func withoutPadding(l tftext.Line) string {
+	if l.Name == "" {
+		return l.Text
+	}
+	return l.Text[:l.Column] + l.Name + " = " + l.Value
+}

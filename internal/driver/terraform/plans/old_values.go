@@ -4,12 +4,12 @@ import (
 	"io"
 	"regexp"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/tftext"
 )
 
 const (
 	hiddenValue = "***"
-	// quotedText is a string as the tool prints it.
-	quotedText = `"(?:[^"\\]|\\.)*"`
 	// longLiteral is a value that may be a secret: a string that is not empty, or a number that is long enough to be redacted.
 	longLiteral = `"(?:[^"\\]|\\.)+"|\d{6,}`
 	// splitLine is a length that only the parts of a split line reach with an open string; see driver.NewLines.
@@ -17,14 +17,11 @@ const (
 )
 
 var (
-	// changeLine captures the indentation with the symbol, the symbol alone, and the name of an attribute or key. The value follows.
-	changeLine = regexp.MustCompile(`^( *(?:([-+~.]|-/\+|\+/-|<=) )?)((?:` + quotedText + `|[^\s"]+) += )?`)
 	// leftValue matches the value at the start of a text, and rightValue the one after its last arrow.
 	leftValue  = regexp.MustCompile(`^(?:` + longLiteral + `)`)
 	rightValue = regexp.MustCompile(` -> (?:` + longLiteral + `),?(?: # forces replacement)?$`)
 	// closedStrings matches a line in which every string ends.
-	closedStrings = regexp.MustCompile(`^(?:[^"]|` + quotedText + `)*$`)
-	heredocStart  = regexp.MustCompile(`(^| -> )<<-EOT(?: # forces replacement)?$`)
+	closedStrings = regexp.MustCompile(`^(?:[^"]|` + tftext.Quoted + `)*$`)
 	// progressID matches the ID in a line of progress.
 	progressID = regexp.MustCompile(`\[id=.*?(, \w+ elapsed)?\]$`)
 )
@@ -41,7 +38,9 @@ type OldValues struct {
 	leaving bool
 	// unfinished is the start of a long line that was split.
 	unfinished string
-	heredoc    *heredoc
+	// heredoc is the line that has opened the current heredoc, or nil. held is its text, because only the closing line may show that it is old.
+	heredoc *tftext.Line
+	held    []string
 }
 
 func (o *OldValues) Write(p []byte) (int, error) {
@@ -50,11 +49,11 @@ func (o *OldValues) Write(p []byte) (int, error) {
 	switch {
 	case o.heredoc == nil:
 		o.read(line)
-	case o.heredoc.endsAt(line):
-		o.endHeredoc(strings.Contains(line, "EOT -> "))
+	case o.heredoc.ClosesHeredoc(line):
+		o.endHeredoc(tftext.Parse(line).EndsOldValue())
 		o.read(line)
 	default:
-		o.heredoc.lines = append(o.heredoc.lines, line)
+		o.held = append(o.held, line)
 	}
 	return len(p), nil
 }
@@ -72,13 +71,12 @@ func (o *OldValues) Close() error {
 
 // read takes a line outside a heredoc.
 func (o *OldValues) read(line string) {
-	switch {
-	case planHeading.MatchString(line):
-		o.inPlan, o.leaving = true, false
-		o.inDrift = strings.HasPrefix(line, "Note: ")
-	case planFooter.MatchString(line), strings.HasPrefix(line, "Error: "):
+	switch l := tftext.Parse(line); {
+	case l.Kind.IsHeading():
+		o.inPlan, o.leaving, o.inDrift = true, false, l.Kind == tftext.Drift
+	case l.Kind == tftext.Footer, l.Kind == tftext.Error:
 		o.inPlan = false
-	case resourceLine.MatchString(line): // the heading may have been redacted
+	case l.Kind == tftext.Resource: // the heading may have been redacted
 		o.inPlan, o.leaving = true, false
 	case !o.inPlan, !strings.HasPrefix(line, " "):
 		line = progressID.ReplaceAllString(line, "[id="+hiddenValue+"$1]")
@@ -86,76 +84,49 @@ func (o *OldValues) read(line string) {
 		o.unfinished = line
 		return
 	default:
-		line = o.readChange(line)
+		line = o.readChange(l)
 	}
 	o.emit(line)
 }
 
 // readChange returns a line of a resource or an output without its old value.
-func (o *OldValues) readChange(line string) string {
-	m := changeLine.FindStringSubmatch(line)
-	margin, symbol, value := m[1], m[2], line[len(m[0]):]
-	if strings.HasPrefix(value, `resource "`) {
-		o.leaving = symbol == "-" || symbol == "."
+func (o *OldValues) readChange(l tftext.Line) string {
+	if strings.HasPrefix(l.Value, `resource "`) {
+		o.leaving = l.Symbol == "-" || l.Symbol == "."
 	}
-	isOld := symbol == "-" || o.leaving || o.inDrift
-	if start := heredocStart.FindStringSubmatch(value); start != nil {
-		followsArrow := start[1] != ""
-		o.heredoc = &heredoc{column: len(margin), isOld: isOld, mayBeOld: symbol == "~" && !followsArrow}
+	if l.OpensHeredoc() {
+		o.heredoc = &l
 	}
-	if isOld || symbol == "~" {
+	value := l.Value
+	if o.isOld(l) || l.Symbol == "~" {
 		value = leftValue.ReplaceAllLiteralString(value, `"`+hiddenValue+`"`)
 	}
 	if o.inDrift {
 		value = rightValue.ReplaceAllLiteralString(value, ` -> "`+hiddenValue+`"`)
 	}
-	return m[0] + value
+	return strings.TrimSuffix(l.Text, l.Value) + value
 }
 
-// endHeredoc writes the text of the heredoc. isReplaced reports that a new value follows it.
+// isOld reports whether a line has only an old value.
+func (o *OldValues) isOld(l tftext.Line) bool { return l.Symbol == "-" || o.leaving || o.inDrift }
+
+// endHeredoc writes the text of the heredoc without its old lines. isReplaced reports that a new value follows it.
 func (o *OldValues) endHeredoc(isReplaced bool) {
-	h := o.heredoc
-	o.heredoc = nil
-	for _, line := range h.lines {
-		o.emit(h.hide(line, h.isOld || (h.mayBeOld && isReplaced)))
+	mayBeOld := o.heredoc.Symbol == "~" && !o.heredoc.EndsWith(" -> <<-EOT")
+	allOld := o.isOld(*o.heredoc) || (mayBeOld && isReplaced)
+	for _, line := range o.held {
+		margin := o.heredoc.HeredocMargin(line)
+		isOld := allOld || margin == "" || strings.Contains(margin, "-")
+		if isOld && strings.Trim(line, " -+") != "" {
+			line = margin + hiddenValue
+		}
+		o.emit(line)
 	}
+	o.heredoc, o.held = nil, nil
 }
 
 func (o *OldValues) emit(line string) {
 	if o.err == nil {
 		_, o.err = io.WriteString(o.To, line+"\n")
 	}
-}
-
-// A heredoc is a string of several lines. Its text can look like anything, so only columns count:
-//
-//	~ packages = <<-EOT
-//	      - unchanged
-//	    - removed
-//	  EOT
-type heredoc struct {
-	// column is that of the attribute's name and of the closing EOT.
-	column int
-	// isOld is set if the whole text is old. With mayBeOld only the closing line tells, so the lines are held until then.
-	isOld, mayBeOld bool
-	lines           []string
-}
-
-func (h *heredoc) endsAt(line string) bool {
-	return strings.HasPrefix(line, strings.Repeat(" ", h.column)+"EOT")
-}
-
-// hide returns a line without its text if that is old.
-func (h *heredoc) hide(line string, allOld bool) string {
-	indent := strings.Repeat(" ", h.column+2)
-	text, isIndented := strings.CutPrefix(line, indent)
-	switch {
-	case strings.Trim(line, " -+") == "":
-		return line
-	case !isIndented || len(text) < 2: // the rest of a split line
-		return hiddenValue
-	case allOld || text[0] == '-':
-		return indent + text[:2] + hiddenValue
-	}
-	return line
 }
