@@ -2,7 +2,6 @@ package terraform
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -14,7 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/excerpt"
+	"github.com/gitopsctr/gitopsctr/internal/base/lists"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -32,48 +31,51 @@ const variablePrefix = "TF_VAR_"
 // unknownModule may have any variable.
 var unknownModule = &config.Module{}
 
-// A secretTally compares the secrets in the variables of a run with those of the Unit's earlier runs.
-type secretTally struct {
+// A secretComparison compares the secrets in the variables of a run with those of the Unit's earlier runs.
+type secretComparison struct {
 	// counts are the SecretCounts of a deployment.
 	counts map[string]int64
 	// lost are the sorted variables that may have put a secret into the state, and now lack it.
 	lost []string
 }
 
-// tallySecrets must be called before the plan, which adds further values to the mask.
-func (c *cli) tallySecrets() secretTally {
+// hidesOld reports whether the run must hide old values.
+func (s secretComparison) hidesOld() bool { return len(s.lost) > 0 }
+
+// compareSecrets counts the secrets that the run has, and compares them with the Unit's history.
+func (c *cli) compareSecrets() secretComparison {
 	count := c.secretCounter()
 	given := c.countSecrets(count)
-	history := c.unit.Previous.Secrets
-	var tally secretTally
-	for name, before := range history.Counts {
+	var lost []string
+	for name, before := range c.unit.Previous.Secrets.Counts {
 		if given[name] < before {
-			tally.lost = append(tally.lost, name)
+			lost = append(lost, name)
 		}
 	}
-	for _, carrier := range c.uncountedCarriers() {
-		if value, _ := driver.Lookup(c.env, carrier); count(value) == 0 {
-			tally.lost = append(tally.lost, strings.TrimPrefix(carrier, variablePrefix))
+	for _, name := range c.uncountedSecretNames() {
+		if value, _ := driver.Lookup(c.env, name); count(value) == 0 {
+			lost = append(lost, strings.TrimPrefix(name, variablePrefix))
 		}
 	}
-	tally.lost = slices.Compact(slices.Sorted(slices.Values(tally.lost)))
-
-	for _, name := range tally.lost {
-		// Only a workflow shows that some values are secrets, so a run outside it must not forget them.
-		if value, _ := driver.Lookup(c.options.Env, variablePrefix+name); value != "" && c.unit.WorkflowSecrets == nil {
-			given[name] = max(given[name], history.Counts[name])
-		}
-	}
-	maps.DeleteFunc(given, func(name string, n int64) bool { return n == 0 || !exposes(c.module, name) })
-	// Empty counts are recorded only if later runs would otherwise have to guess.
-	if len(given)+len(c.declaredCarriers(c.unit.Spec))+len(carriers(c.unit.WorkflowSecrets, unknownModule)) > 0 {
-		tally.counts = given
-	}
-	return tally
+	return secretComparison{counts: c.countsToRecord(given), lost: lists.Union(lost)}
 }
 
-// hidesOld reports whether the run must hide old values.
-func (t secretTally) hidesOld() bool { return len(t.lost) > 0 }
+// countsToRecord returns the counts of the exposed variables, given those of all. It returns nil in place of empty counts, unless later runs
+// would then have to guess.
+func (c *cli) countsToRecord(given map[string]int64) map[string]int64 {
+	counts := maps.Clone(given)
+	for name, before := range c.unit.Previous.Secrets.Counts {
+		// Only a workflow shows that some values are secrets, so a run outside it must not forget them.
+		if value, _ := driver.Lookup(c.options.Env, variablePrefix+name); value != "" && c.unit.WorkflowSecrets == nil {
+			counts[name] = max(counts[name], before)
+		}
+	}
+	maps.DeleteFunc(counts, func(name string, n int64) bool { return n == 0 || !exposes(c.module, name) })
+	if len(counts)+len(c.secretEnvNames(c.unit.Spec))+len(exposedBy(unknownModule, c.unit.WorkflowSecrets)) == 0 {
+		return nil
+	}
+	return counts
+}
 
 // exposes reports whether the value of a variable may reach the state without a mark.
 func exposes(module *config.Module, name string) bool {
@@ -129,23 +131,23 @@ func (c *cli) isCommitted(file string, data []byte) bool {
 	return err == nil && bytes.Equal(committed, data)
 }
 
-// uncountedCarriers returns the environment variables through which a run without recorded counts may have deployed a secret. That is a
+// uncountedSecretNames returns the environment variables through which a run without recorded counts may have deployed a secret. That is a
 // run of an earlier release, one that has failed, or the apply that preceded the Unit's adoption.
-func (c *cli) uncountedCarriers() (names []string) {
+func (c *cli) uncountedSecretNames() (names []string) {
 	previous := c.unit.Previous
 	if previous.Secrets.Uncounted != nil {
 		for _, run := range previous.Secrets.Uncounted() {
-			names = slices.Concat(names, c.declaredCarriers(run.Spec), c.earlierWorkflowCarriers(run))
+			names = slices.Concat(names, c.secretEnvNames(run.Spec), c.workflowSecretNames(run))
 		}
 	}
 	if previous.Secrets.Counts == nil || previous.Dirty {
-		names = append(names, carriers(c.unit.WorkflowSecrets, c.module)...)
+		names = append(names, exposedBy(c.module, c.unit.WorkflowSecrets)...)
 	}
 	return names
 }
 
-// declaredCarriers returns the entries of a spec's secretEnv that can set a variable. Terragrunt can read any of them with get_env.
-func (c *cli) declaredCarriers(spec *document.Node) (names []string) {
+// secretEnvNames returns the entries of a spec's secretEnv that can set a variable. Terragrunt can read any of them with get_env.
+func (c *cli) secretEnvNames(spec *document.Node) (names []string) {
 	for _, entry := range resource.SettingsOf(spec).SecretEnv {
 		if strings.HasPrefix(entry.Name, variablePrefix) || c.spec.Terraform.Terragrunt != nil {
 			names = append(names, entry.Name)
@@ -154,18 +156,18 @@ func (c *cli) declaredCarriers(spec *document.Node) (names []string) {
 	return names
 }
 
-// carriers returns those of some environment variables that set a variable which a module exposes.
-func carriers(names []string, module *config.Module) []string {
+// exposedBy returns those of some environment variables that set a variable which a module exposes.
+func exposedBy(module *config.Module, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		variable, sets := strings.CutPrefix(name, variablePrefix)
 		return !sets || !exposes(module, variable)
 	})
 }
 
-// earlierWorkflowCarriers returns the carriers of an earlier run among the secrets of its workflow and of the present one. Its variable may
-// be gone or sensitive now. If its module cannot be read, any variable counts.
-func (c *cli) earlierWorkflowCarriers(run driver.EarlierRun) []string {
-	all := carriers(slices.Concat(c.unit.WorkflowSecrets, run.WorkflowSecrets), unknownModule)
+// workflowSecretNames returns the secrets of an earlier run's workflow and of the present one that the module of that run has exposed. Such a
+// variable may be gone or sensitive now. If the module cannot be read, any variable counts.
+func (c *cli) workflowSecretNames(run driver.EarlierRun) []string {
+	all := exposedBy(unknownModule, slices.Concat(c.unit.WorkflowSecrets, run.WorkflowSecrets))
 	if len(all) == 0 {
 		return nil
 	}
@@ -174,42 +176,26 @@ func (c *cli) earlierWorkflowCarriers(run driver.EarlierRun) []string {
 		return all
 	}
 	dir := path.Clean(document.As[spec](run.Spec).Source.Path)
-	return carriers(all, config.ReadModule(commit, dir, c.tool.Product == tools.OpenTofu))
+	return exposedBy(config.ReadModule(commit, dir, c.tool.Product == tools.OpenTofu), all)
 }
 
 // recorded returns the counts after a plan was applied. A partial apply may leave the secrets of earlier runs in the state.
-func (t secretTally) recorded(p *plans.Plan, previous map[string]int64) map[string]int64 {
+func (s secretComparison) recorded(p *plans.Plan, previous map[string]int64) map[string]int64 {
 	if p.Partial == "" || len(previous) == 0 {
-		return t.counts
+		return s.counts
 	}
 	counts := maps.Clone(previous)
-	for name, n := range t.counts {
+	for name, n := range s.counts {
 		counts[name] = max(counts[name], n)
 	}
 	return counts
 }
 
 // warning explains the hidden values of a plan, or is "".
-func (t secretTally) warning(c driver.Changes) string {
-	if !t.hidesOld() || c.Update+c.Replace+c.Destroy+c.Outputs == 0 {
+func (s secretComparison) warning(c driver.Changes) string {
+	if !s.hidesOld() || c.Update+c.Replace+c.Destroy+c.Outputs == 0 {
 		return ""
 	}
 	return fmt.Sprintf("The plan's old values are hidden, because the state may have a secret of %s that this run lacks:\n"+
-		"Deploy each variable that gets a secret with `sensitive = true` to see the others.", wording.All(t.lost))
-}
-
-// quoteInstead makes the error of a command quote an excerpt of another version of its output. Without a diagnostic, as after a timeout,
-// the excerpt is the end of the plan.
-func quoteInstead(err error, output string) {
-	failure, ok := errors.AsType[*driver.Error](err)
-	if !ok {
-		return
-	}
-	quoted := excerpt.Builder{Terraform: true}
-	for line := range strings.SplitSeq(output, "\n") {
-		quoted.Add(line)
-	}
-	if status, _, quotes := strings.Cut(failure.Detail, "\n"); quotes {
-		failure.Detail = status + "\n" + quoted.String()
-	}
+		"Deploy each variable that gets a secret with `sensitive = true` to see the others.", wording.All(s.lost))
 }

@@ -81,7 +81,7 @@ func TestRunsThatLackADeployedSecret(t *testing.T) {
 		env := strings.Fields(test.env)
 		c := &cli{options: &Options{Mask: driver.NewMasker("first-secret", "second-secret"), Env: env}, unit: u, spec: document.As[spec](u.Spec),
 			dir: dir, env: env, module: config.ReadModule(os.DirFS(dir), ".", false), extra: extraArguments{variables: strings.Fields(test.flag)}}
-		got := c.tallySecrets()
+		got := c.compareSecrets()
 		if diff := cmp.Diff(test.want, got.counts); diff != "" {
 			t.Errorf("%s: counts (-want +got):\n%s", name, diff)
 		}
@@ -93,9 +93,9 @@ func TestRunsThatLackADeployedSecret(t *testing.T) {
 
 func TestPartialApplyKeepsEarlierSecretCounts(t *testing.T) {
 	t.Parallel()
-	tally, before := secretTally{counts: map[string]int64{"a": 1, "b": 1}}, map[string]int64{"a": 2, "c": 1}
-	for partial, want := range map[string]map[string]int64{"": tally.counts, targeting: {"a": 2, "b": 1, "c": 1}} {
-		if diff := cmp.Diff(want, tally.recorded(&plans.Plan{Partial: partial}, before)); diff != "" {
+	secrets, before := secretComparison{counts: map[string]int64{"a": 1, "b": 1}}, map[string]int64{"a": 2, "c": 1}
+	for partial, want := range map[string]map[string]int64{"": secrets.counts, targeting: {"a": 2, "b": 1, "c": 1}} {
+		if diff := cmp.Diff(want, secrets.recorded(&plans.Plan{Partial: partial}, before)); diff != "" {
 			t.Errorf("partial %q (-want +got):\n%s", partial, diff)
 		}
 	}
