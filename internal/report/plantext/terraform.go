@@ -38,10 +38,11 @@ func terraformBlock(line string) Block {
 
 // continuesWith reports whether a line of Terraform's plan belongs to the block that has the previous line.
 func (b *Block) continuesWith(previous, line string) bool {
+	startsBlock := indentOf(line) <= resourceIndent && terraformBlock(line).Role != Remark
 	switch {
 	case line == "":
 		return true
-	case b.Role == Total || terraformBlock(line).Role != Remark:
+	case b.Role == Total || startsBlock:
 		return false
 	case b.Role == Legend:
 		return previous != ""
@@ -60,7 +61,7 @@ func (b *Block) addTerraform(lines []string) {
 		l := tftext.Parse(lines[i])
 		mark := terraformMark(l)
 		b.add(l.Text, mark)
-		namesResource := i == 0 || strings.HasPrefix(l.Text, "  ~ resource ")
+		namesResource := i == 0 || (indentOf(l.Text) == resourceIndent && strings.HasPrefix(l.Value, "resource "))
 		isSignificant := mark != Context || namesItem(l)
 		if b.Action == changeset.Update && isSignificant && !namesResource {
 			b.signature = append(b.signature, withoutPadding(l))
@@ -80,7 +81,7 @@ var symbols = map[string]Mark{"+": Added, "-": Removed, "~": Changed, "-/+": Rem
 
 // terraformMark returns the mark of a line outside a heredoc.
 func terraformMark(l tftext.Line) Mark {
-	isNote := strings.HasPrefix(strings.TrimLeft(l.Text, " "), "# ") && !strings.HasSuffix(l.Text, " hidden)")
+	isNote := strings.HasPrefix(strings.TrimLeft(l.Text, " "), "# ") && !strings.HasSuffix(l.Value, " hidden)")
 	if isNote || l.EndsOldValue() {
 		return Detail
 	}
