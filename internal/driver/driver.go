@@ -29,12 +29,12 @@ type Capabilities struct {
 	// AnnouncesChanges promises that Reconcile and Destroy call Unit.BeginChange before their first side effect. After a call
 	// that ends earlier, the last Receipt stays valid and a deletion can still be cancelled.
 	AnnouncesChanges bool
-	// ProposesChanges promises to call Unit.Reviewer, if set, in plans and before the first side effect. Otherwise a Unit is
+	// ProposesChanges promises to call Reviewer.Review, if the Unit IsReviewed, in plans and before the first side effect. Otherwise a Unit is
 	// reviewed as a whole, by its spec.
 	ProposesChanges bool
 	// RunsFiles reports that the input files decide what the driver does. A review of the whole Unit then covers them too.
 	RunsFiles bool
-	// ListsLosses promises to call Unit.ReviewLosses, if set, in Plan and before the first side effect of Reconcile. The review of
+	// ListsLosses promises to call Reviewer.ReviewLosses in Plan and before the first side effect of Reconcile. The review of
 	// the whole Unit waits for that call.
 	ListsLosses bool
 	// PrintsFloats reports that the tool holds every number as a float, and so prints 1234567 as 1.234567e+06.

@@ -12,7 +12,22 @@ import (
 // A Reviewer receives a driver's plan. It records the plan of a preview, and decides whether any other plan may be applied.
 // After an error the driver must change nothing and return an error that wraps it.
 type Reviewer interface {
+	// Review is for a driver with Capabilities.ProposesChanges.
 	Review(ctx context.Context, p Proposal) error
+	// ReviewLosses is for one with Capabilities.ListsLosses. It submits the whole Unit, with the resources that the plan destroys.
+	ReviewLosses(ctx context.Context, losses Losses, plan Plan) error
+}
+
+// IsReviewed reports whether anything records or checks the Unit's plan. Otherwise a driver need not work out a Proposal.
+func (u Unit) IsReviewed() bool { return u.Reviewer != NoReviewer }
+
+// Guards are the controller's checks that precede a change.
+type Guards interface {
+	// Claim must be called before any change. It fails if another Unit has the same claim.
+	Claim(c Claim) error
+	// CheckOutputs refuses outputs that would commit a secret. The controller checks them after the call, so a driver needs it only to
+	// refuse its planned outputs before it changes anything.
+	CheckOutputs(outputs *document.Node) error
 }
 
 // A Proposal is a complete plan. Resources and JSON contain sensitive values.

@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -60,7 +61,7 @@ func TestDecryptNeverReturnsCiphertext(t *testing.T) {
 		"nothing to decrypt it": {text: whole, failure: "SOPS files cannot be decrypted in this operation"},
 		"a copied value":        {text: copied, sops: formatDecrypter{}, failure: "it has SOPS-encrypted values but no SOPS metadata"},
 	} {
-		got, err := Unit{Sops: test.sops}.Decrypt(t.Context(), "a.yaml", []byte(test.text))
+		got, err := Unit{Sops: cmp.Or(test.sops, NoDecrypter)}.Decrypt(t.Context(), "a.yaml", []byte(test.text))
 		if string(got) != test.want || (err != nil) != (test.failure != "") || !strings.Contains(fmt.Sprint(err), test.failure) {
 			t.Errorf("%s: want %q and the error %q, got %q and %v", name, test.want, test.failure, got, err)
 		}

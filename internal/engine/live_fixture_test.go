@@ -197,7 +197,7 @@ func (s *system) Verify(_ context.Context, u driver.Unit) (driver.Drift, error) 
 
 func (s *system) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	changes := s.changes(u)
-	if u.Reviewer != nil && changes.Replace > 0 {
+	if u.IsReviewed() && changes.Replace > 0 {
 		proposal := driver.Proposal{Changes: changes, Resources: []changeset.Resource{{Address: u.QualifiedName, Action: changeset.Replace}}}
 		if err := u.Reviewer.Review(ctx, proposal); err != nil {
 			return driver.Result{}, err

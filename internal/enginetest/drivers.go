@@ -86,9 +86,6 @@ func (s simulator) Destroy(ctx context.Context, u driver.Unit) (*document.Node, 
 // propose submits the plan that leads to the wanted resources for review.
 func (s simulator) propose(ctx context.Context, u driver.Unit, want resources) (driver.Changes, error) {
 	p := difference(s.cloud.get(stateOf(u)), want)
-	if u.Reviewer == nil {
-		return p.Changes, nil
-	}
 	return p.Changes, u.Reviewer.Review(ctx, p)
 }
 
@@ -257,9 +254,6 @@ func (renderer) Compare(ctx context.Context, u driver.Unit) (driver.Plan, error)
 			p.Resources = append(p.Resources,
 				changeset.Resource{Address: object, Type: object, Action: changeset.Destroy, HoldsData: strings.HasPrefix(object, "claim")})
 		}
-	}
-	if u.Reviewer == nil {
-		return driver.Plan{Changes: p.Changes}, nil
 	}
 	return driver.Plan{Changes: p.Changes}, u.Reviewer.Review(ctx, p)
 }

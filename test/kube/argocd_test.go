@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests"
 )
 
@@ -39,7 +40,7 @@ func TestArgoCD(t *testing.T) {
 	}
 	u := observed("600")
 	old, same := strings.Repeat("b", 40), strings.Repeat("c", 40)
-	u.SameAt = func(_ context.Context, revision string) (bool, error) { return revision == same, nil }
+	drivertest.Wire(&u, drivertest.Stubs{SameAt: func(_ context.Context, revision string) (bool, error) { return revision == same, nil }})
 	type outcome struct {
 		result driver.Result
 		err    error

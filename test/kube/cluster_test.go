@@ -23,6 +23,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests"
 )
 
@@ -137,10 +138,10 @@ func (c *cluster) renderedUnit(source, materialize, delivery string, previous *d
 		document.NewField("digest", document.NewString(resource.MaterializationDigest(files))),
 		document.NewField("mediaType", document.NewString(payload.MediaType)),
 		document.NewField("metadata", payload.Metadata)))
-	return driver.Unit{
+	return drivertest.Unit(driver.Unit{
 		Environment: c.namespace, QualifiedName: "web", Kind: manifests.Kind, Spec: spec, Payload: payload.Files, Previous: driver.Previous{Result: previous},
 		DesiredRevision: strings.Repeat("a", 40), TempDir: c.t.TempDir(), Log: c.log,
-	}
+	})
 }
 
 // reconcile delivers a Unit and returns the result for the next one.

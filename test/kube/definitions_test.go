@@ -66,6 +66,8 @@ func (c *cluster) release(name string, last driver.Result, definition string) dr
 // A reviewer runs between the dry runs and the first write.
 type reviewer func()
 
+func (reviewer) ReviewLosses(context.Context, driver.Losses, driver.Plan) error { return nil }
+
 func (r reviewer) Review(context.Context, driver.Proposal) error {
 	r()
 	return nil

@@ -18,6 +18,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 var (
@@ -103,9 +104,9 @@ func (c *cluster) deliver(u driver.Unit) driver.Result {
 func (c *cluster) next(last driver.Result, manifests, delivery string) driver.Unit {
 	c.t.Helper()
 	u := c.unit(manifests, delivery, last.Result)
-	u.Ownership = func(context.Context) (driver.Ownership, error) {
+	drivertest.Wire(&u, drivertest.Stubs{Ownership: func(context.Context) (driver.Ownership, error) {
 		return driver.Ownership{Inventory: last.Inventory}, nil
-	}
+	}})
 	return u
 }
 

@@ -24,6 +24,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	helmdriver "github.com/gitopsctr/gitopsctr/internal/driver/helm"
 	kubecluster "github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests"
@@ -238,12 +239,12 @@ func (c *cluster) updatedUnit(kind string, d deployingDriver, name, manifest, ne
 	if kind != manifestsKind {
 		return u
 	}
-	u.Ownership = func(context.Context) (driver.Ownership, error) {
+	drivertest.Wire(&u, drivertest.Stubs{Ownership: func(context.Context) (driver.Ownership, error) {
 		return driver.Ownership{Inventory: last.Inventory}, nil
-	}
-	u.Previous.Payloads = func(context.Context) []driver.PublishedPayload {
+	}})
+	drivertest.Wire(&u, drivertest.Stubs{Payloads: func(context.Context) []driver.PublishedPayload {
 		return []driver.PublishedPayload{{Digest: first.Spec.Path("materialization", "digest").Str(), Files: first.Payload}}
-	}
+	}})
 	return u
 }
 
@@ -262,8 +263,8 @@ func (c *cluster) unitWith(kind, name, manifest string) driver.Unit {
 	if kind == manifestsKind {
 		return c.renderedUnit(dir, "{type: helm, releaseName: "+name+", namespace: NS, values: {}, allowSecrets: true}", delivery(""), nil)
 	}
-	return driver.Unit{Environment: c.namespace, QualifiedName: name, Kind: helmdriver.Kind, Checkout: driver.Checkout{Dir: dir}, Log: io.Discard,
-		Spec: node(c.fill("{source: {path: .}, releaseName: " + name + ", namespace: NS, cluster: {kubeContext: admin}, wait: false, timeoutSeconds: 60}"))}
+	return drivertest.Unit(driver.Unit{Environment: c.namespace, QualifiedName: name, Kind: helmdriver.Kind, Checkout: driver.Checkout{Dir: dir}, Log: io.Discard,
+		Spec: node(c.fill("{source: {path: .}, releaseName: " + name + ", namespace: NS, cluster: {kubeContext: admin}, wait: false, timeoutSeconds: 60}"))})
 }
 
 // publishThings defines the kind Thing with the field weight, and waits for its schema.

@@ -110,7 +110,7 @@ func (c *cloud) plan(ctx context.Context, u driver.Unit, want resources) (driver
 	changes, id := c.compare(u, want)
 	p := proposalOf(changes)
 	plan := driver.Plan{Changes: p.Changes, Text: p.Text, Outputs: outputs(cmp.Or(id, expression.Placeholder))}
-	if u.Reviewer == nil {
+	if !u.IsReviewed() {
 		return plan, nil
 	}
 	return plan, u.Reviewer.Review(ctx, p)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/neighbors"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -19,9 +19,9 @@ type DocumentFinder struct{ Reader *builder.Reader }
 
 // Unpublished compares an environment's documents at a source commit with the desired state of a view, whatever holds and selections
 // leave out. It implements runner.Config.Unpublished.
-func (f DocumentFinder) Unpublished(ctx context.Context, view *environment.View, commit string) runner.UnpublishedDocuments {
+func (f DocumentFinder) Unpublished(ctx context.Context, view *environment.View, commit string) neighbors.UnpublishedDocuments {
 	reader := f.Reader
-	result := runner.UnpublishedDocuments{Commit: commit, Unreadable: map[string]error{}, Defines: builder.NoDocuments().Defines}
+	result := neighbors.UnpublishedDocuments{Commit: commit, Unreadable: map[string]error{}, Defines: builder.NoDocuments().Defines}
 	// As after a promotion, a template that only a promotion can bring has its stored text.
 	request := builder.Request{Target: view.Target, Authored: true, SourceRevision: commit, AfterPromotion: true}
 	version, err := reader.ReadVersion(ctx, view.Scope, request)

@@ -15,13 +15,13 @@ func (w *Session) reviewsAdoption(t Task) bool {
 	return w.policy.ReviewsAdoption(w.executor.Drivers, t.Unit)
 }
 
-// attachAdoption tells a driver what to report about the resources that exist already.
-func (w *Session) attachAdoption(t Task, u *driver.Unit) {
-	u.ReviewsAdoption = w.reviewsAdoption(t)
+// existing returns driver.Unit.Existing for a task that is reviewed.
+func (t Task) existing(reviewsAdoption bool) *driver.Existing {
 	marked := t.subject().Unadopted() && t.Unit.Metadata.Deletion == nil
-	if marked || u.ReviewsAdoption {
-		u.Existing = &driver.Existing{Marked: marked, Images: t.inputs.connectedImages}
+	if !marked && !reviewsAdoption {
+		return nil
 	}
+	return &driver.Existing{Marked: marked, Images: t.inputs.connectedImages}
 }
 
 // advisingPromotion wraps the first deployment of a promoted Unit. If its driver asks for an edit of the spec, the error also says how

@@ -19,6 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/planreview"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/neighbors"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/unsavedstate"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -78,7 +79,7 @@ type Config struct {
 	// Emit receives the events. Callers need not redact them.
 	Emit func(report.Event)
 	// Unpublished compares the documents of a source commit with a view. It may be nil.
-	Unpublished func(ctx context.Context, view *environment.View, commit string) UnpublishedDocuments
+	Unpublished neighbors.UnpublishedFinder
 	// Analyzer finds the claims of other Units.
 	Analyzer *ownership.Analyzer
 	// ForeignEdits finds the changes of a source that need no run.

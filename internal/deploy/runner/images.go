@@ -98,7 +98,7 @@ func (w *Session) Rehearse(ctx context.Context, view *environment.View, name str
 		return "", driver.ErrUnsupported
 	}
 	err = w.withLimits(ctx, t, func(ctx context.Context) error {
-		return w.callDriver(ctx, t, nil, func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {
+		return w.callDriver(ctx, t, nil, func(ctx context.Context, u driver.Unit) (err error) {
 			digest, err = d.Rehearse(ctx, u)
 			return err
 		})

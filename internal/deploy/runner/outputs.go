@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/versions"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -173,17 +174,20 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 		return nil, fmt.Errorf("check out its source: %w", err)
 	}
 	defer files.Close()
-	u := driver.Unit{Environment: r.environment, QualifiedName: name, Kind: producer.Unit.Kind,
+	facts := driver.Facts{Environment: r.environment, QualifiedName: name, Kind: producer.Unit.Kind,
 		UID: producer.Unit.Metadata.UID, Spec: producer.Unit.Spec, DesiredRevision: producer.Receipt.DesiredRevision,
-		Previous: driver.Previous{Result: producer.Receipt.Result, Tool: resolvedIn(producer.Receipt).Tool},
-		Checkout: driver.Checkout{Dir: files.Dir()}, TempDir: temp, Log: io.Discard}
+		Previous: driver.Previous{Result: producer.Receipt.Result, Tool: versions.ResolvedIn(producer.Receipt).Tool},
+		Checkout: files.Facts(""), TempDir: temp, Log: io.Discard}
 	r.consumers = append(slices.Clip(r.consumers), id)
 	// Resolve may read the outputs of further producers, so it runs before load locks the cache entry. Reading outputs may not need
 	// all secrets, so its errors are reported only if the reading fails.
-	unresolved := errors.Join(e.Secrets.Resolve(ctx, &u, r.read, func(string) driver.SecretNeed { return driver.SecretOptional }))
+	access, sops, optional, required := e.Secrets.Resolve(ctx, facts, r.read, func(string) driver.SecretNeed { return driver.SecretOptional })
+	unresolved := errors.Join(optional, required)
+	u := driver.NewUnit(facts, access, sops, files, driver.NoHistory, driver.NoNeighborhood, driver.NoGuards, driver.NoReviewer,
+		driver.NoVersions, driver.NoJournal, driver.NoScheduler)
 	return cached.load(func() (outputs *document.Node, err error) {
 		_, _ = fmt.Fprintln(r.log, "READ    the outputs of "+id)
-		if err := files.Prepare(ctx, producer.Unit, &u); err != nil {
+		if err := files.Start(ctx, u); err != nil {
 			return nil, errors.Join(err, unresolved)
 		}
 		outputs, err = reader.ReadOutputs(ctx, u)

@@ -77,11 +77,11 @@ type place struct {
 	activity activity // guarded by places.mu
 }
 
-// wait implements driver.Unit.OnWaiting.
-func (p *place) wait() { p.enter(waiting) }
+// Waiting implements driver.Scheduler.
+func (p *place) Waiting() { p.enter(waiting) }
 
-// load implements driver.Unit.OnLoading.
-func (p *place) load(ctx context.Context) (done func(), err error) {
+// Loading implements driver.Scheduler.
+func (p *place) Loading(ctx context.Context) (done func(), err error) {
 	ps := p.places
 	stop := context.AfterFunc(ctx, ps.wakeQueued)
 	defer stop()

@@ -38,7 +38,7 @@ func TestWhoDelaysAUnitThatLoads(t *testing.T) {
 				}
 				var loads atomic.Bool
 				go func() {
-					_, err := ps.take().load(t.Context())
+					_, err := ps.take().Loading(t.Context())
 					loads.Store(err == nil)
 				}()
 				synctest.Wait()
@@ -68,9 +68,9 @@ func TestRefreshesThatEndTogetherLoadInTurn(t *testing.T) {
 		var shows atomic.Int64
 		refreshed, shown := make(chan struct{}), make(chan struct{})
 		pool := newPool(func(ctx context.Context, task Task) Result {
-			task.place.wait()
+			task.place.Waiting()
 			<-refreshed
-			done, err := task.place.load(ctx)
+			done, err := task.place.Loading(ctx)
 			if err != nil {
 				t.Error(err)
 				return Result{}
@@ -104,7 +104,7 @@ func TestCancellationEndsTheQueue(t *testing.T) {
 			synctest.Wait()
 			cancel()
 		}()
-		if _, err := ps.take().load(ctx); !errors.Is(err, context.Canceled) {
+		if _, err := ps.take().Loading(ctx); !errors.Is(err, context.Canceled) {
 			t.Errorf("want the cancellation, got %v", err)
 		}
 	})

@@ -11,11 +11,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/neighbors"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Renderer renders the payloads of a candidate. A run builds many candidates, so it caches each Unit's last payload.
@@ -112,4 +114,22 @@ func renderError(request desired.Rendering, err error) error {
 	}
 	message := cmp.Or(failure.Detail, "render the payload of Unit "+request.Unit+": "+failure.Error())
 	return &document.Error{Pointer: "/spec" + failure.Pointer, Message: message, Fix: failure.Fix}
+}
+
+// MayReceive implements desired.Input.MayReceive.
+func (r *Renderer) MayReceive(ctx context.Context, u desired.Rendering, namespace, name string) bool {
+	return neighbors.NameSearch{Sources: r.sources}.MayReceive(ctx, u, namespace, name)
+}
+
+// Unpublished returns the drafts of the neighbors.UnpublishedDocuments of a source commit, or none if that is "".
+func (r *Renderer) Unpublished(ctx context.Context, view *environment.View, commit string) (drafts []*observed.Unit) {
+	if r.executor.Unpublished == nil || commit == "" {
+		return nil
+	}
+	found := r.executor.Unpublished(ctx, view, commit)
+	for _, d := range found.Units {
+		u, _ := found.Draft(d, view.State.Unit(d.Name()))
+		drafts = append(drafts, u)
+	}
+	return drafts
 }

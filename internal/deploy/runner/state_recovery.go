@@ -109,8 +109,7 @@ func (r StateRecovery) mayStillUpload(ctx context.Context, kept *records.EffectL
 
 // call runs the tool in the Unit's checkout, with its secrets.
 func (r StateRecovery) call(ctx context.Context, run func(context.Context, driver.Unit) error) error {
-	return r.session.callDriver(ctx, r.task, func(*report.Explanation) {},
-		func(ctx context.Context, _ driver.Driver, u driver.Unit) error { return run(ctx, u) })
+	return r.session.callDriver(ctx, r.task, func(*report.Explanation) {}, run)
 }
 
 // result returns a failure for an error, and otherwise a success with a reason.

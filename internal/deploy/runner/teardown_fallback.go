@@ -156,7 +156,7 @@ func (w *Session) asLastDeployed(ctx context.Context, t Task, result *report.Uni
 	if t.receipt == nil || t.Unit.Source() == nil {
 		return t, false
 	}
-	deployed := w.previousUnit(ctx, t)
+	deployed := w.pastOf(t).DeployedUnit(ctx)
 	if deployed == nil || document.Equal(deployed.Spec, t.Unit.Spec) {
 		return t, false
 	}
@@ -189,7 +189,7 @@ func (w *Session) objectionToDeployed(ctx context.Context, t Task, deployed *res
 	if file := pinned.Protection(); file != "" {
 		return "it could destroy resources that " + file + " protects"
 	}
-	if state := w.movedFrom(ctx, t); state != "" {
+	if state := w.pastOf(t).FormerClaim(ctx); state != "" {
 		return "unlike the pinned source, it uses " + state
 	}
 	return w.stateMoved(ctx, t.Unit.Unit, deployed, "")

@@ -22,7 +22,7 @@ func (w *Session) RunTool(ctx context.Context, t Task, in driver.Invocation) (co
 		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, result.FailureText())
 	}
 	err = w.callDriver(driver.WithInheritedLock(ctx, held.file), t, func(*report.Explanation) {},
-		func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {
+		func(ctx context.Context, u driver.Unit) (err error) {
 			code, err = tool.RunTool(ctx, u, in)
 			return err
 		})

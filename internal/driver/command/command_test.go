@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource/resourcetest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 func TestTypesMatchTheSchemas(t *testing.T) {
@@ -32,8 +33,8 @@ func decode(t *testing.T, text string) *document.Node {
 func fixture(t *testing.T, spec, name, script string) (*Driver, driver.Unit) {
 	t.Helper()
 	commands := document.NewMap(document.NewField(name, document.NewString(script)))
-	u := driver.Unit{Environment: "dev", QualifiedName: "shop/migrate", Spec: decode(t, spec).With("commands", commands),
-		TempDir: t.TempDir(), Log: io.Discard}
+	u := drivertest.Unit(driver.Unit{Environment: "dev", QualifiedName: "shop/migrate", Spec: decode(t, spec).With("commands", commands),
+		TempDir: t.TempDir(), Log: io.Discard})
 	return New(Options{Env: []string{"PATH=" + os.Getenv("PATH")}}), u
 }
 

@@ -159,9 +159,8 @@ func (a advisor) formerRelease(ctx context.Context, name deployers.Release) []st
 	if a.cluster == nil || a.preview.rendering == nil {
 		return warning(general)
 	}
-	u := a.unit
-	u.Spec = u.Spec.With("releaseName", document.NewString(name.Name)).With("namespace", document.NewString(name.Namespace))
-	u.Log = io.Discard
+	formerSpec := a.unit.Spec.With("releaseName", document.NewString(name.Name)).With("namespace", document.NewString(name.Namespace))
+	u := a.unit.WithDocument(formerSpec, a.unit.Payload).WithLog(io.Discard)
 	out := newOutput(u.Log)
 	former, err := a.driver.connect(ctx, u, out.secrets)
 	if err != nil { // a warning is not worth failing the step

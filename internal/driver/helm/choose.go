@@ -114,7 +114,7 @@ func (c chooser) valuesToDeploy(ctx context.Context) (values, error) {
 	if err != nil || reflect.DeepEqual(inline, asYAML) { // values that are unreadable as YAML were never deployed in that way
 		return present, nil
 	}
-	unchanged := c.unit.Previous.Spec != nil && document.Equal(c.unit.Previous.Spec(ctx), c.unit.Spec)
+	unchanged := document.Equal(c.unit.History.DeployedSpec(ctx), c.unit.Spec)
 	if !unchanged && !c.unit.Mode.RolledBack {
 		return present, nil
 	}

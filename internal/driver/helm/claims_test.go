@@ -14,7 +14,7 @@ func claimOf(size string) string {
 func rolledBackOverGrowth(w *world) {
 	deployed(aTwo+claimOf("2Gi"), "")(w)
 	u := unitOf(w.t, aOne+claimOf("1Gi"), "")
-	u.Previous = w.previous
+	w.givePast(&u)
 	rolledBack(&u)
 	done, err := w.driver().Reconcile(w.t.Context(), u)
 	must(w.t, err)

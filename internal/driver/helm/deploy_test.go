@@ -45,7 +45,7 @@ func TestDeploy(t *testing.T) {
 		"nothing to do":              {given: first, chart: aOne, fields: "timeoutSeconds: 61", unit: with(unrecorded), want: []string{"is up to date", "!wrote:", "receipt: revision 1"}},
 		"a blocked plan":             {given: first, chart: aTwo, unit: with(blocked), want: []string{"error: blocked", "!wrote:", "revisions: deployed."}},
 		"an unrecorded attempt":      {given: first, chart: aTwo, unit: with(unrecorded), want: []string{"error: cannot record helm upgrade", "!wrote:"}},
-		"no reviewer":                {given: first, chart: aTwo, unit: with(func(u *driver.Unit) { u.Reviewer = nil }), want: []string{"live: a map[x:two]"}},
+		"no reviewer":                {given: first, chart: aTwo, unit: with(func(u *driver.Unit) { u.Reviewer = driver.NoReviewer }), want: []string{"live: a map[x:two]"}},
 		"no cluster":                 {given: given(unreachable), chart: aOne, want: []string{"error:"}},
 		"a broken chart":             {chart: "{{ end }}", want: []string{"error:", "render the chart"}},
 		"a rejected object":          {given: given(failing("apply ConfigMap", kubetest.ErrInvalid)), chart: aOne, want: []string{"error:", "helm install", "revisions: failed."}},
@@ -102,7 +102,7 @@ func TestOwners(t *testing.T) {
 		"a peer in another cluster":          {chart: aOne, unit: with(peer(t, "cluster: {kubeContext: other}")), want: []string{"live: a"}},
 		"a peer with another kubeconfig":     {chart: aOne, unit: with(peer(t, "env: {KUBECONFIG: other}")), want: []string{"live: a"}},
 		"a peer that is being deleted": {chart: aOne, want: []string{"live: a"},
-			unit: with(owning(driver.Ownership{Peers: []driver.Peer{{Name: "other", Spec: specOf(t, ""), Deleting: true}}}))},
+			unit: with(owning(driver.Ownership{Peers: []driver.Neighbor{{Name: "other", Spec: specOf(t, ""), Deleting: true}}}))},
 		"a peer with another name for the cluster": {given: given(deployedBy("dev/other", aOne, "")), chart: aOne, unit: with(peer(t, "cluster: {kubeContext: other}")),
 			want: []string{"error:", "belongs to Unit other"}},
 

@@ -17,6 +17,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -102,7 +103,7 @@ func unitOf(t testing.TB, template, fields string, more ...files) driver.Unit {
 			must(t, os.WriteFile(file, []byte(text), 0o644))
 		}
 	}
-	return driver.Unit{Environment: "dev", QualifiedName: "app", Kind: Kind, Spec: specOf(t, fields), Checkout: driver.Checkout{Dir: root}, Log: io.Discard}
+	return drivertest.Unit(driver.Unit{Environment: "dev", QualifiedName: "app", Kind: Kind, Spec: specOf(t, fields), Checkout: driver.Checkout{Dir: root}, Log: io.Discard})
 }
 
 // specOf returns the spec of the Unit, with further or other fields.

@@ -7,6 +7,7 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 // workload returns a Deployment with one container.
@@ -36,7 +37,7 @@ func TestWhatUndoesARollback(t *testing.T) {
 		return manifestOf("Service", "name: web, labels: {helm.sh/chart: "+stamp+"}, annotations: {checksum/config: "+stamp+"}", "")
 	}
 	read := func(manifests string) revisionContent {
-		objects, err := offline(driver.Unit{Spec: specOf(t, "")}).parser.objectsOf(manifests)
+		objects, err := offline(drivertest.Unit(driver.Unit{Spec: specOf(t, "")})).parser.objectsOf(manifests)
 		must(t, err)
 		return contentOf(objects)
 	}

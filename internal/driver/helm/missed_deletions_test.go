@@ -35,7 +35,7 @@ func TestOneFailedRequestLeavesNoObject(t *testing.T) {
 					prepare(w)
 				}
 				u := unitOf(t, aOne, "")
-				u.Previous = w.previous
+				w.givePast(&u)
 				for _, edit := range test.unit {
 					edit(&u)
 				}

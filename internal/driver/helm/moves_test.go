@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
@@ -19,7 +20,9 @@ func neighborOf(t *testing.T, kind string, state driver.NeighborState, manifests
 	}
 	n := driver.Neighbor{Name: "other", Kind: kind, Spec: specOf(t, "releaseName: other"), State: state,
 		Declares: func(context.Context, string) (driver.Inventory, error) { return inventory, err }}
-	return func(u *driver.Unit) { u.Neighbors = func() []driver.Neighbor { return []driver.Neighbor{n} } }
+	return func(u *driver.Unit) {
+		drivertest.Wire(u, drivertest.Stubs{Neighbors: func() []driver.Neighbor { return []driver.Neighbor{n} }})
+	}
 }
 
 const manifestsKind = "KubernetesManifests"
@@ -35,7 +38,9 @@ func TestMovedObjectReturns(t *testing.T) {
 	rollsBack := func(steps []func(*world), neighbor func(*driver.Unit), want string) scenario {
 		return scenario{given: steps, chart: aOne + bOne, unit: with(rolledBack, neighbor), want: []string{want}}
 	}
-	alone := func(u *driver.Unit) { u.Neighbors = func() []driver.Neighbor { return nil } }
+	alone := func(u *driver.Unit) {
+		drivertest.Wire(u, drivertest.Stubs{Neighbors: func() []driver.Neighbor { return nil }})
+	}
 	gaveUp := neighborOf(t, manifestsKind, driver.NeighborDeployed, aTwo, nil)
 	unnoticed := given(both, removed("ConfigMap shop/b"), applied("gitopsctr-dev-other", withExtra))
 	runScenarios(t, deploying, map[string]scenario{

@@ -75,12 +75,9 @@ func (g *ownerGuard) check(ctx context.Context) error {
 }
 
 // unitsWithSameRelease returns the environment's other Units with the same release name and namespace, in any cluster.
-func (g *ownerGuard) unitsWithSameRelease(ctx context.Context) ([]driver.Peer, error) {
-	if g.unit.Ownership == nil {
-		return nil, nil
-	}
-	ownership, err := g.unit.Ownership(ctx)
-	return slices.DeleteFunc(slices.Clone(ownership.Peers), func(peer driver.Peer) bool {
+func (g *ownerGuard) unitsWithSameRelease(ctx context.Context) ([]driver.Neighbor, error) {
+	ownership, err := g.unit.Neighborhood.Ownership(ctx)
+	return slices.DeleteFunc(slices.Clone(ownership.Peers), func(peer driver.Neighbor) bool {
 		theirs := decodeSpec(peer.Spec)
 		// The namespace is "" while it is an unresolved reference, and may then turn out to be ours.
 		otherNamespace := theirs.Namespace != g.spec.Namespace && theirs.Namespace != ""
@@ -89,7 +86,7 @@ func (g *ownerGuard) unitsWithSameRelease(ctx context.Context) ([]driver.Peer, e
 }
 
 // sameCluster reports whether the documents alone show that a peer's release is in this cluster and namespace.
-func (g *ownerGuard) sameCluster(peer driver.Peer) bool {
+func (g *ownerGuard) sameCluster(peer driver.Neighbor) bool {
 	theirs := decodeSpec(peer.Spec)
 	if theirs.Cluster.Name() != g.spec.Cluster.Name() || theirs.Namespace != g.spec.Namespace {
 		return false

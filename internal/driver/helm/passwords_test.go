@@ -44,7 +44,8 @@ func endsWithLogin(password, host string) func(*world) {
 func rolledBackTo(chart, fields string) func(*world) {
 	return func(w *world) {
 		u := unitOf(w.t, chart, fields)
-		u.Previous, u.Mode.RolledBack = w.previous, true
+		w.givePast(&u)
+		u.Mode.RolledBack = true
 		_, err := w.driver().Reconcile(w.t.Context(), u)
 		must(w.t, err)
 	}

@@ -83,10 +83,7 @@ func awaitsProducer(ctx context.Context, u driver.Unit, in inputs) bool {
 	if len(u.Guessed) > 0 || in.hasUnknown() {
 		return true
 	}
-	if u.Ownership == nil {
-		return false
-	}
-	ownership, err := u.Ownership(ctx)
+	ownership, err := u.Neighborhood.Ownership(ctx)
 	return err == nil && len(ownership.Pending) > 0 // after an error, the caller reports the chart's failure
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
@@ -87,7 +88,7 @@ func TestPlanFailsOnlyForItsOwnChart(t *testing.T) {
 	usesX := configMap("a", "{{ .Values.x }}")
 	wantsDigest := files{"values.schema.json": `{"properties": {"x": {"pattern": "^sha256:"}}}`}
 	lostSource := func(u *driver.Unit) {
-		u.Previous.WithUnit = func(context.Context, func(driver.Unit) error) error { return errors.New("the commit is gone") }
+		drivertest.Wire(u, drivertest.Stubs{WithDeployed: func(context.Context, func(driver.Unit) error) error { return errors.New("the commit is gone") }})
 	}
 	runScenarios(t, planning, map[string]scenario{
 		"a producer that has never run": {chart: usesX, files: wantsDigest, fields: placeholder, want: []string{"a: create", "!WARN"}},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
@@ -38,7 +39,7 @@ func TestValuesOfAReleaseFromBeforeItsTakeoverAreRedacted(t *testing.T) {
 		if c.byHand {
 			byHand(revision)
 		}
-		o := offline(driver.Unit{Spec: specOf(t, "")}, revision)
+		o := offline(drivertest.Unit(driver.Unit{Spec: specOf(t, "")}), revision)
 		o.redactStoredValues(o.mask, values{tree: tree{"url": "https://shop.example.test"}})
 		if got := o.out.secrets.replacer().Replace(text); got != c.want {
 			t.Errorf("%s: want %q, got %q", name, c.want, got)

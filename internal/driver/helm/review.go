@@ -31,7 +31,7 @@ func newReviewer(p *preview, u driver.Unit, rd *renderer) reviewer {
 // An installation is reviewed by its chart and values instead of its new objects. Those objects depend on the cluster's version and
 // types, which a plan cannot know if the same pull request creates the cluster or installs a CRD.
 func (r reviewer) review(ctx context.Context, changes []diff.Change, alternatives ...diff.Change) error {
-	if r.unit.Reviewer == nil {
+	if !r.unit.IsReviewed() {
 		return nil
 	}
 	proposal, err := diff.Proposal(changes, r.preview.declared()...)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -77,7 +78,8 @@ func runScenarios(t *testing.T, do call, scenarios map[string]scenario) {
 			w.Writes()
 			out := &recorder{}
 			u := unitOf(t, s.chart, s.fields, s.files)
-			u.Previous, u.Log, u.Reviewer = w.previous, out, out
+			w.givePast(&u)
+			u.Log, u.Reviewer = out, out
 			for _, edit := range s.unit {
 				edit(&u)
 			}
@@ -96,6 +98,7 @@ func runScenarios(t *testing.T, do call, scenarios map[string]scenario) {
 
 // A recorder is the log and the reviewer of a call.
 type recorder struct {
+	drivertest.NoLosses
 	mu   sync.Mutex
 	text strings.Builder
 }
@@ -141,7 +144,7 @@ func (r *recorder) Review(_ context.Context, p driver.Proposal) error {
 }
 
 // blocking is a reviewer that refuses every plan.
-type blocking struct{}
+type blocking struct{ drivertest.NoLosses }
 
 func (blocking) Review(context.Context, driver.Proposal) error { return errors.New("blocked") }
 
@@ -151,6 +154,7 @@ type world struct {
 	t        *testing.T
 	env      []string
 	previous driver.Previous
+	past     drivertest.Stubs
 }
 
 func (w *world) driver() *Driver { return New(Options{Env: w.env, Mask: driver.NewMasker()}) }
@@ -184,15 +188,22 @@ func (w *world) describe() string {
 	return text.String() + ".\n"
 }
 
+// givePast gives a Unit its last deployment.
+func (w *world) givePast(u *driver.Unit) {
+	u.Previous = w.previous
+	drivertest.Wire(u, w.past)
+}
+
 // deployed deploys the Unit with a chart, and keeps its Receipt.
 func deployed(chart, fields string, more ...files) func(*world) {
 	return func(w *world) {
 		u := unitOf(w.t, chart, fields, more...)
-		u.Previous = w.previous
+		w.givePast(&u)
 		done, err := w.driver().Reconcile(w.t.Context(), u)
 		must(w.t, err)
-		w.previous = driver.Previous{Result: done.Result, State: done.State, Spec: func(context.Context) *document.Node { return u.Spec },
-			WithUnit: func(_ context.Context, use func(driver.Unit) error) error { return use(u) }}
+		w.previous = driver.Previous{Result: done.Result, State: done.State}
+		w.past = drivertest.Stubs{DeployedSpec: func(context.Context) *document.Node { return u.Spec },
+			WithDeployed: func(_ context.Context, use func(driver.Unit) error) error { return use(u) }}
 	}
 }
 
@@ -201,7 +212,7 @@ func attempted(chart string) func(*world) {
 	return func(w *world) {
 		w.Fail("apply Service shop/broken", kubetest.ErrInvalid)
 		u := unitOf(w.t, chart+manifestOf("Service", "name: broken", ""), "")
-		u.Previous = w.previous
+		w.givePast(&u)
 		_, err := w.driver().Reconcile(w.t.Context(), u)
 		wantError(w.t, err, "malformed")
 	}
@@ -287,25 +298,25 @@ func blocked(u *driver.Unit) { u.Reviewer = blocking{} }
 
 func owning(ownership driver.Ownership) func(*driver.Unit) {
 	return func(u *driver.Unit) {
-		u.Ownership = func(context.Context) (driver.Ownership, error) { return ownership, nil }
+		drivertest.Wire(u, drivertest.Stubs{Ownership: func(context.Context) (driver.Ownership, error) { return ownership, nil }})
 	}
 }
 
 // peer gives the Unit a peer named other, whose spec has some other fields.
 func peer(t *testing.T, fields string) func(*driver.Unit) {
 	t.Helper()
-	return owning(driver.Ownership{Peers: []driver.Peer{{Name: "other", Spec: specOf(t, fields)}}})
+	return owning(driver.Ownership{Peers: []driver.Neighbor{{Name: "other", Spec: specOf(t, fields)}}})
 }
 
 // declaredElsewhere gives the Unit a neighbor that declares a ConfigMap.
 func declaredElsewhere(name string) func(*driver.Unit) {
 	id := manifest.ID{APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name}
 	return func(u *driver.Unit) {
-		u.Neighbors = func() []driver.Neighbor {
+		drivertest.Wire(u, drivertest.Stubs{Neighbors: func() []driver.Neighbor {
 			return []driver.Neighbor{{Name: "other", State: driver.NeighborPending, Declares: func(context.Context, string) (driver.Inventory, error) {
 				return driver.Inventory{Entries: []driver.InventoryEntry{{ID: id.Encode()}}}, nil
 			}}}
-		}
+		}})
 	}
 }
 

@@ -147,7 +147,7 @@ func (t teardown) checkReleaseIsGone() error {
 
 // findSuccessor returns another Unit that declares the same release in the same cluster, as after a rename, or nil. It returns
 // driver.ErrPostponed if that cannot be decided yet.
-func (t teardown) findSuccessor(ctx context.Context) (*driver.Peer, error) {
+func (t teardown) findSuccessor(ctx context.Context) (*driver.Neighbor, error) {
 	guard := &ownerGuard{liveRelease: t.liveRelease, unit: t.unit}
 	peers, err := guard.unitsWithSameRelease(ctx)
 	if err != nil {

@@ -39,7 +39,7 @@ func deployingOrUndoing(ctx context.Context, d *Driver, u driver.Unit) (string, 
 func failedWith(chart, fields string) func(*world) {
 	return func(w *world) {
 		u := unitOf(w.t, chart, fields)
-		u.Previous = w.previous
+		w.givePast(&u)
 		_, err := w.driver().Reconcile(w.t.Context(), u)
 		wantError(w.t, err, "malformed")
 	}
@@ -155,7 +155,7 @@ func TestUndoKeepsARotatedPassword(t *testing.T) {
 			want: []string{originalError, isUndone, "!" + oldPassword, "!" + newPassword, "!gets the data"}}
 	}
 	unreadable := func(w *world) {
-		w.previous.WithUnit = func(context.Context, func(driver.Unit) error) error { return errors.New("the commit is gone") }
+		w.past.WithDeployed = func(context.Context, func(driver.Unit) error) error { return errors.New("the commit is gone") }
 	}
 	runScenarios(t, deployingOrUndoing, map[string]scenario{
 		"the last deployment":       keeps(),
@@ -194,7 +194,8 @@ func TestInterruptedRunIsRepeatedAndUndone(t *testing.T) {
 				return nil
 			})
 			u := unitOf(w.t, aTwo+failsLate, undoing)
-			u.Previous, u.Journal = w.previous, journal
+			w.givePast(&u)
+			u.Journal = journal
 			if _, err := w.driver().Reconcile(ctx, u); err == nil || errors.Is(err, driver.ErrUndone) {
 				w.t.Errorf("want a failure that is not undone, got %v", err)
 			}

@@ -41,16 +41,15 @@ func (c patchChecker) check(ctx context.Context, in inputs, unmatched []int) (wa
 
 // wasDeployed reports whether the Unit's last deployment had a patch, and the same chart.
 func (c patchChecker) wasDeployed(ctx context.Context, in inputs, index int) bool {
-	previous := c.unit.Previous
 	var files *helmchart.Chart
 	if current := c.history.current(); current != nil {
 		files = current.Chart
 	}
-	if previous.Spec == nil || !c.loader.hasChart(in, document.As[result](previous.Result).Release.Chart, files) {
+	if !c.unit.History.HasReceipt() || !c.loader.hasChart(in, document.As[result](c.unit.Previous.Result).Release.Chart, files) {
 		return false
 	}
 	entry := c.spec.Patches.Items()[index]
-	return slices.ContainsFunc(previous.Spec(ctx).Get("patches").Items(), func(earlier *document.Node) bool { return document.Equal(earlier, entry) })
+	return slices.ContainsFunc(c.unit.History.DeployedSpec(ctx).Get("patches").Items(), func(earlier *document.Node) bool { return document.Equal(earlier, entry) })
 }
 
 // namesUnknownObject reports whether a plan lacks the name or the namespace that a patch selects.

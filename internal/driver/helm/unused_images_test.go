@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 func TestBuiltImageMustReachAnObject(t *testing.T) {
@@ -22,9 +23,9 @@ func TestBuiltImageMustReachAnObject(t *testing.T) {
 	tolerated := deployed(web, "values: {image: app, web: {image: '"+image+"'}}")
 	runsElsewhere := func(spec *document.Node) []func(*driver.Unit) {
 		return with(func(u *driver.Unit) {
-			u.Previous.HasPrecedent = func(_ context.Context, matches func(string, *document.Node) bool) (bool, error) {
+			drivertest.Wire(u, drivertest.Stubs{HasPrecedent: func(_ context.Context, matches func(string, *document.Node) bool) (bool, error) {
 				return matches("other", spec), nil
-			}
+			}})
 		})
 	}
 	otherChart := specOf(t, misplaced).With("source", decode(t, "{path: elsewhere}"))

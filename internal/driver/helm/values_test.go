@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 func TestSecretValueNeedsAValueAndAPlace(t *testing.T) {
@@ -28,7 +29,7 @@ func TestSecretValueNeedsAValueAndAPlace(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			l := loader{
-				unit: driver.Unit{Secrets: driver.Secrets{{Variable: "PASSWORD"}: {Value: document.NewString("canary")}}},
+				unit: drivertest.Unit(driver.Unit{Secrets: driver.Secrets{{Variable: "PASSWORD"}: {Value: document.NewString("canary")}}}),
 				spec: spec{
 					Values:       decode(t, "{env: [{name: A}], text: x}"),
 					SecretValues: document.Table[resource.SecretSource]{{Name: tt.pointer, Value: resource.SecretSource{Variable: tt.variable}}},

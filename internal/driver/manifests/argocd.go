@@ -73,10 +73,8 @@ func sameManifests(ctx context.Context, u driver.Unit, revision string) (bool, e
 		return false, nil
 	case revision == u.DesiredRevision:
 		return true, nil
-	case u.SameAt == nil:
-		return false, nil
 	}
-	return u.SameAt(ctx, revision)
+	return u.History.SameAt(ctx, revision)
 }
 
 // qualifiedName names the Application in messages and for the argocd command.

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 func TestApplicationProgress(t *testing.T) {
@@ -60,9 +62,9 @@ func TestApplicationProgress(t *testing.T) {
 		a, err := parseApplication(text)
 		check(t, err)
 		u := observed(t, io.Discard)
-		u.SameAt = func(_ context.Context, revision string) (bool, error) {
+		drivertest.Wire(&u, drivertest.Stubs{SameAt: func(_ context.Context, revision string) (bool, error) {
 			return strings.HasPrefix(revision, "ours"), nil
-		}
+		}})
 		got, err := a.progress(t.Context(), u)
 		check(t, err)
 		if got != tc.want || !strings.Contains(a.state(u), tc.state) {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 const argocdToken = "canary-of-argocd"
@@ -79,7 +80,7 @@ func observed(t *testing.T, log io.Writer) driver.Unit {
 	t.Helper()
 	spec, err := document.Decode("spec.yaml", []byte("delivery: {mode: external, observer: {type: argocd, access: api, application: web, applicationNamespace: shop, argocdContext: ci, timeoutSeconds: 60}}\n"))
 	check(t, err)
-	return driver.Unit{Kind: Kind, QualifiedName: "web", Spec: spec, DesiredRevision: strings.Repeat("a", 40), Log: log}
+	return drivertest.Unit(driver.Unit{Kind: Kind, QualifiedName: "web", Spec: spec, DesiredRevision: strings.Repeat("a", 40), Log: log})
 }
 
 // TestArgoCDServer waits for an Application by the API of the Argo CD server.

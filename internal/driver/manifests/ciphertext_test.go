@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -70,7 +71,7 @@ func TestEncryptedInputsOfRenderersAreRefused(t *testing.T) {
 func TestPublishedCiphertextIsNotDelivered(t *testing.T) {
 	t.Parallel()
 	payload := map[string][]byte{"a.yaml": []byte("apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {a: '" + sealed + "'}\n")}
-	if _, err := New(Options{}).Reconcile(t.Context(), driver.Unit{Payload: payload}); err == nil || !strings.Contains(err.Error(), "SOPS") {
+	if _, err := New(Options{}).Reconcile(t.Context(), drivertest.Unit(driver.Unit{Payload: payload})); err == nil || !strings.Contains(err.Error(), "SOPS") {
 		t.Errorf("want an error about SOPS, got %v", err)
 	}
 }

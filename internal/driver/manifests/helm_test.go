@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 const helmUnit = "{type: helm, releaseName: shop, namespace: shop, allowSecrets: true, "
@@ -83,8 +84,8 @@ func TestOfflinePlan(t *testing.T) {
 	} {
 		spec, err := document.Decode("spec.yaml", fmt.Appendf(nil, "materialize: {type: helm}\ndelivery: {mode: direct, prune: %t}", tc.prune))
 		check(t, err)
-		plan, err := New(Options{}).Compare(t.Context(), driver.Unit{Spec: spec, Log: io.Discard,
-			Published: map[string][]byte{manifestFile: []byte(tc.before)}, Payload: map[string][]byte{manifestFile: []byte(tc.after)}})
+		plan, err := New(Options{}).Compare(t.Context(), drivertest.Unit(driver.Unit{Spec: spec, Log: io.Discard,
+			Published: map[string][]byte{manifestFile: []byte(tc.before)}, Payload: map[string][]byte{manifestFile: []byte(tc.after)}}))
 		check(t, err)
 		if got := plan.Changes.String(); got != tc.want {
 			t.Errorf("%s: want %s, got %s", tc.name, tc.want, got)

@@ -33,10 +33,8 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 	if err := b.redactSecrets(); err != nil {
 		return nil, err
 	}
-	if b.unit.Checkout.Differences != nil {
-		for _, difference := range b.unit.Checkout.Differences() {
-			b.access.Logf("NOTE    unlike in a checkout of git, %s", difference)
-		}
+	for _, difference := range b.unit.Source.Differences() {
+		b.access.Logf("NOTE    unlike in a checkout of git, %s", difference)
 	}
 	if b.settings.lacksCacheToken(b.env()) {
 		b.warn("buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: " + driver.RunnerCacheVariables)
@@ -62,13 +60,11 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 // prepare completes the checkout, checks the files of the build, and returns the Dockerfile's path on disk. It refuses a
 // Dockerfile, context or companion file that is a link out of the source, because the Docker client would follow it.
 func (b *builder) prepare(ctx context.Context) (string, error) {
-	if b.unit.Checkout.Prepare != nil {
-		if err := b.unit.Checkout.Prepare(ctx); err != nil {
-			return "", err
-		}
+	if err := b.unit.Source.Prepare(ctx, b.unit); err != nil {
+		return "", err
 	}
-	if refuse := b.unit.Checkout.RefuseUnlistedReads; refuse != nil && b.unit.Spec.Has("prepare") {
-		if err := refuse(); err != nil {
+	if b.unit.Spec.Has("prepare") {
+		if err := b.unit.Source.RefuseUnlistedReads(); err != nil {
 			return "", err
 		}
 	}

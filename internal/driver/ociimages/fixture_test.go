@@ -33,6 +33,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -136,10 +137,10 @@ func (f *fixture) unit(spec string) driver.Unit {
 	if !n.Has("source") {
 		n = n.With("source", source)
 	}
-	return driver.Unit{
+	return drivertest.Unit(driver.Unit{
 		Environment: "dev", QualifiedName: "shop/images", Kind: "OciImages", UID: "d1-fba433b64fee80f595991824a16e60b7",
 		Spec: n, Checkout: driver.Checkout{Dir: f.Source}, TempDir: f.t.TempDir(), Log: f.Log,
-	}
+	})
 }
 
 func (f *fixture) reconcile(u driver.Unit) (driver.Result, error) {

@@ -24,8 +24,8 @@ func (p *publisher) mayStay(ctx context.Context, t staleTag, err error) bool {
 
 // keepsBuild reports whether the Unit has the build settings and the files of its last deployment.
 func (p *publisher) keepsBuild(ctx context.Context) bool {
-	last := p.unit.Previous
-	return last.Spec != nil && last.SameInputs != nil && resource.SameBuildSettings(last.Spec(ctx), p.unit.Spec) && last.SameInputs(ctx)
+	last := p.unit.History
+	return last.HasReceipt() && resource.SameBuildSettings(last.DeployedSpec(ctx), p.unit.Spec) && last.SameInputs(ctx)
 }
 
 // stateEntry returns the word in driver.Result.State for a tag that has stayed: REPOSITORY:TAG@DIGEST.

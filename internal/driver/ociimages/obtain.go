@@ -86,12 +86,9 @@ func (p *publisher) findEarlier(ctx context.Context) *imageRef {
 	return nil
 }
 
-// earlierImages returns the images of driver.Previous.Earlier.
+// earlierImages returns the images of driver.History.EarlierArtifacts.
 func (p *publisher) earlierImages(ctx context.Context) []imageRef {
-	if p.unit.Previous.Earlier == nil {
-		return nil
-	}
-	return registryImages(p.unit.Previous.Earlier(ctx))
+	return registryImages(p.unit.History.EarlierArtifacts(ctx))
 }
 
 // buildImage builds the image. If another run publishes the tag during the build, it returns that run's image instead, unless the

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/authn"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 )
 
@@ -159,7 +160,7 @@ func TestWhatLiesBesideTheSourceIsInTheTag(t *testing.T) {
 	image, digest := randomImage(t)
 	f, s := newFixture(t, nil), newServer(t, nil)
 	u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
-	u.Checkout.ExternalInputs = func(context.Context) (string, error) { return strings.Repeat("0123456789abcdef", 4), nil }
+	drivertest.Wire(&u, drivertest.Stubs{ExternalInputs: func(context.Context) (string, error) { return strings.Repeat("0123456789abcdef", 4), nil }})
 	s.put("a", image)
 	plan := func() string {
 		p, err := ociimages.New(f.Options).Plan(t.Context(), u)

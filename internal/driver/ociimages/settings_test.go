@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 )
 
@@ -106,7 +107,7 @@ func TestANewTargetNeedsNoBuild(t *testing.T) {
 	s.put("old", image)
 	u := f.with("{new: {type: registry, repository: " + s.Host + "/new}}")
 	earlier := record(u, "old", s.Host+"/old@"+digest).Previous.Recorded
-	u.Previous.Earlier = func(context.Context) map[string]*document.Node { return earlier }
+	drivertest.Wire(&u, drivertest.Stubs{EarlierArtifacts: func(context.Context) map[string]*document.Node { return earlier }})
 	f.uris(u)
 	if got := s.digest("new", authn.Anonymous); got != digest || f.built() {
 		t.Errorf("want %s without a build, got %s", digest, got)

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 )
@@ -159,7 +160,8 @@ func TestRebuildReplacesTheTestedImageUntilTheNextDocument(t *testing.T) {
 
 	for want, restored := range map[string]driver.Result{p.tested: copied, p.built: rebuilt} {
 		p.u.Mode.RolledBack = true
-		p.u.Previous = driver.Previous{Earlier: func(context.Context) map[string]*document.Node { return restored.Artifacts }}
+		p.u.Previous = driver.Previous{}
+		drivertest.Wire(&p.u, drivertest.Stubs{EarlierArtifacts: func(context.Context) map[string]*document.Node { return restored.Artifacts }})
 		p.deploy(want)
 	}
 }
@@ -221,8 +223,9 @@ func TestImmutableTagStaysOnlyOnAnEarlierBuildOfTheSameCode(t *testing.T) {
 			p.u.Spec = p.u.Spec.With("publish", p.u.Spec.Get("publish").With("tags", document.NewList(document.NewString("v1"))))
 			p.deploy(p.tested)
 			deployed := p.u.Spec
-			p.u.Previous = driver.Previous{Spec: func(context.Context) *document.Node { return deployed },
-				SameInputs: func(context.Context) bool { return sameCode }}
+			p.u.Previous = driver.Previous{}
+			drivertest.Wire(&p.u, drivertest.Stubs{DeployedSpec: func(context.Context) *document.Node { return deployed },
+				SameInputs: func(context.Context) bool { return sameCode }})
 			next, digest := randomImage(t)
 			p.dev.put("app", next)
 			p.offer(digest)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 )
 
@@ -75,13 +76,13 @@ func TestVariantOfTheTag(t *testing.T) {
 			u := f.with("{app: {type: registry, repository: " + s.Host + "/app}}")
 			u.Spec = u.Spec.With("source", u.Spec.Get("source").With("revision", document.NewString(own)))
 			u.Mode = tt.mode
-			u.Checkout.HasCopiedFiles = func() bool { return tt.copies }
-			u.Checkout.UntaggedInputs = func(_ context.Context, revision string) (string, error) {
+			drivertest.Wire(&u, drivertest.Stubs{HasCopiedFiles: func() bool { return tt.copies }})
+			drivertest.Wire(&u, drivertest.Stubs{UntaggedInputs: func(_ context.Context, revision string) (string, error) {
 				if revision == unreadable {
 					return "", errors.New("the remote is down")
 				}
 				return inputs[revision], nil
-			}
+			}})
 			if tt.recorded != "" {
 				uri := document.NewMap().With("uri", document.NewString(s.Host+"/app@"+digests[tt.recorded]))
 				u.Previous.Recorded = map[string]*document.Node{"containers": document.NewMap().With("images", document.NewMap().With("app", uri))}
@@ -134,7 +135,7 @@ func TestImageWithAnUnreadableLabel(t *testing.T) {
 			t.Fatal(err)
 		}
 		u := f.with("{app: {type: registry, repository: " + s.Host + "/app}}")
-		u.Checkout.UntaggedInputs = func(context.Context, string) (string, error) { return strings.Repeat("a", 64), nil }
+		drivertest.Wire(&u, drivertest.Stubs{UntaggedInputs: func(context.Context, string) (string, error) { return strings.Repeat("a", 64), nil }})
 		result, err := f.reconcile(u)
 		if (err == nil) != wantTrust || f.built() {
 			t.Fatalf("%d: want no build, and success: %t, got %v", status, wantTrust, err)

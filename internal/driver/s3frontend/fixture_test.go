@@ -27,6 +27,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 	"github.com/gitopsctr/gitopsctr/internal/driver/s3frontend"
@@ -296,10 +297,10 @@ func (f *fixture) with(spec string) driver.Unit {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	return driver.Unit{
+	return drivertest.Unit(driver.Unit{
 		QualifiedName: "site", UID: "d1-5539e497743f83ed06d6ed79aec75e73", DesiredRevision: f.revision, Spec: n,
 		Previous: driver.Previous{Result: f.previous}, TempDir: f.t.TempDir(), Log: &f.log,
-	}
+	})
 }
 
 func (f *fixture) reconcile(uri string) (driver.Result, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/s3frontend"
 )
 
@@ -24,10 +25,10 @@ func TestOnlyForeignObjectsAreLosses(t *testing.T) {
 
 	u := f.plainSite(f.bundle(map[string]string{"index.html": "3"}), "keepAssets: 0s, keepPaths: ['kept/**']")
 	var got []string
-	u.ReviewLosses = func(_ context.Context, losses driver.Losses, _ driver.Plan) error {
+	drivertest.Wire(&u, drivertest.Stubs{ReviewLosses: func(_ context.Context, losses driver.Losses, _ driver.Plan) error {
 		got = losses.Addresses
 		return nil
-	}
+	}})
 	plan, err := s3frontend.New(f.options).Plan(t.Context(), u)
 	if err != nil || plan.Changes.Destroy != 4 || plan.Changes.Superseded != 2 {
 		t.Errorf("want 4 removed and 2 superseded, got %#v: %v", plan.Changes, err)
@@ -58,13 +59,13 @@ func TestOverwritingAKeptUploadIsALoss(t *testing.T) {
 	files["uploads/logo.png"], files["uploads/equal.png"] = "placeholder", "placeholder"
 	u := f.plainSite(f.bundle(files), keep+", headers: [{path: 'uploads/**', cacheControl: no-cache}]")
 	blocked := errors.New("blocked")
-	u.ReviewLosses = func(_ context.Context, losses driver.Losses, plan driver.Plan) error {
+	drivertest.Wire(&u, drivertest.Stubs{ReviewLosses: func(_ context.Context, losses driver.Losses, plan driver.Plan) error {
 		want := []string{"s3://site-bucket/uploads/avatar.png", "s3://site-bucket/uploads/logo.png"}
 		if diff := cmp.Diff(want, losses.Addresses); diff != "" || plan.Changes.Destroy != 2 || plan.Changes.Superseded != 0 {
 			t.Errorf("losses (-want +got):\n%s\nchanges: %+v", diff, plan.Changes)
 		}
 		return blocked
-	}
+	}})
 	d := s3frontend.New(f.options)
 	withUnknownURL := u
 	withUnknownURL.Spec = u.Spec.WithAt("/inputs/url", document.NewString("http://127.0.0.1/"))
@@ -77,6 +78,6 @@ func TestOverwritingAKeptUploadIsALoss(t *testing.T) {
 	if _, err := d.Reconcile(t.Context(), u); !errors.Is(err, blocked) {
 		t.Fatalf("want the release to be blocked, got %v", err)
 	}
-	u.ReviewLosses = nil
+	u.Reviewer = driver.NoReviewer
 	f.deploy(u)
 }

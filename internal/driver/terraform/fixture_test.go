@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
@@ -58,10 +59,10 @@ func newFixture(t *testing.T, files map[string]string) *fixture {
 	t.Helper()
 	root := t.TempDir()
 	f := &fixture{t: t, Module: filepath.Join(root, "source", "infra"), StateFile: filepath.Join(root, "state", "x.tfstate"), Log: &transcript{}}
-	f.unit = driver.Unit{
+	f.unit = drivertest.Unit(driver.Unit{
 		Environment: "dev", QualifiedName: "infra", Kind: "Terraform", UID: "d1-5cd756b11ed9358584d6890f4d5b2cbd",
 		Checkout: driver.Checkout{Dir: filepath.Join(root, "source")}, Log: f.Log,
-	}
+	})
 	f.write(files)
 	return f
 }

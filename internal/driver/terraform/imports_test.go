@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
@@ -47,7 +48,7 @@ func TestImportIsNoResourceInTheState(t *testing.T) {
 		deployed := driver.Previous{Result: document.NewMap(), State: "resources"}
 		lost, moved, existing := f.with(plainSpec), f.with(plainSpec), f.with(plainSpec)
 		lost.Previous, moved.Previous = deployed, deployed
-		moved.Previous.MovedFrom = func(context.Context) string { return "the old state" }
+		drivertest.Wire(&moved, drivertest.Stubs{MovedFrom: func(context.Context) string { return "the old state" }})
 		existing.Reviewer = adoptionReviewer{}
 
 		guards := map[string]driver.Unit{"state is missing": lost, "new state is empty": moved, "nothing to adopt": existing}

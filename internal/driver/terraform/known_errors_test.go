@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
@@ -117,8 +118,8 @@ func TestDefaultOfAVariableThatOnlyTheDeploymentSets(t *testing.T) {
 				deployed = deployed.WithAt("/terraform/variables", document.NewMap(document.NewField("size", document.NewInt(1))))
 			}
 			u.Upstream = upstream
-			u.Previous.Spec = func(context.Context) *document.Node { return deployed }
-			u.Previous.SameInputs = func(context.Context) bool { return !c.edited }
+			drivertest.Wire(&u, drivertest.Stubs{DeployedSpec: func(context.Context) *document.Node { return deployed }})
+			drivertest.Wire(&u, drivertest.Stubs{SameInputs: func(context.Context) bool { return !c.edited }})
 			plan, err := d.Plan(t.Context(), u)
 			wantFailure(t, plan, err, c.says, c.final)
 		})

@@ -118,10 +118,10 @@ func (c *cli) countSecrets(count func(string) int64) map[string]int64 {
 // isCommitted reports whether a file of the checkout has its committed content.
 func (c *cli) isCommitted(file string, data []byte) bool {
 	name, err := filepath.Rel(c.unit.Checkout.Dir, file)
-	if err != nil || c.unit.Commit == nil {
+	if err != nil {
 		return false
 	}
-	commit, err := c.unit.Commit()
+	commit, err := c.unit.Source.Commit()
 	if err != nil {
 		return false
 	}
@@ -133,10 +133,8 @@ func (c *cli) isCommitted(file string, data []byte) bool {
 // run of an earlier release, one that has failed, or the apply that preceded the Unit's adoption.
 func (c *cli) uncountedCarriers() (names []string) {
 	previous := c.unit.Previous
-	if previous.Secrets.Uncounted != nil {
-		for _, run := range previous.Secrets.Uncounted() {
-			names = slices.Concat(names, c.declaredCarriers(run.Spec), c.earlierWorkflowCarriers(run))
-		}
+	for _, run := range c.unit.History.UncountedRuns() {
+		names = slices.Concat(names, c.declaredCarriers(run.Spec), c.earlierWorkflowCarriers(run))
 	}
 	if previous.Secrets.Counts == nil || previous.Dirty {
 		names = append(names, carriers(c.unit.WorkflowSecrets, c.module)...)

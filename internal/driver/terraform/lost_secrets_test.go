@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -63,21 +64,21 @@ func TestRunsThatLackADeployedSecret(t *testing.T) {
 		dir := t.TempDir()
 		gittest.Write(t, filepath.Join(dir, "main.tf"), module)
 		gittest.Write(t, filepath.Join(dir, "a.auto.tfvars"), test.varFile)
-		u := driver.Unit{Spec: decodeMapping(t, "{"+test.spec+"}"), Checkout: driver.Checkout{Dir: dir}}
+		u := drivertest.Unit(driver.Unit{Spec: decodeMapping(t, "{"+test.spec+"}"), Checkout: driver.Checkout{Dir: dir}})
 		if test.workflow != "" {
 			u.WorkflowSecrets = []string{test.workflow}
 		}
-		u.Commit = func() (fs.FS, error) {
+		drivertest.Wire(&u, drivertest.Stubs{Commit: func() (fs.FS, error) {
 			if test.committed {
 				return os.DirFS(dir), nil
 			}
 			return fstest.MapFS{"a.auto.tfvars": {Data: []byte("ciphertext")}}, nil
-		}
-		u.Previous = driver.Previous{Dirty: test.dirty, Secrets: driver.SecretHistory{Counts: test.before,
-			Uncounted: func() []driver.EarlierRun {
-				earlier := func() (fs.FS, error) { return fstest.MapFS{"main.tf": {Data: []byte(`variable "former" {}`)}}, nil }
-				return []driver.EarlierRun{{Spec: decodeMapping(t, "{"+test.uncounted+"}"), Commit: earlier, WorkflowSecrets: strings.Fields(test.earlierWorkflow)}}
-			}}}
+		}})
+		u.Previous = driver.Previous{Dirty: test.dirty, Secrets: driver.SecretHistory{Counts: test.before}}
+		drivertest.Wire(&u, drivertest.Stubs{UncountedRuns: func() []driver.EarlierRun {
+			earlier := func() (fs.FS, error) { return fstest.MapFS{"main.tf": {Data: []byte(`variable "former" {}`)}}, nil }
+			return []driver.EarlierRun{{Spec: decodeMapping(t, "{"+test.uncounted+"}"), Commit: earlier, WorkflowSecrets: strings.Fields(test.earlierWorkflow)}}
+		}})
 		env := strings.Fields(test.env)
 		c := &cli{options: &Options{Mask: driver.NewMasker("first-secret", "second-secret"), Env: env}, unit: u, spec: document.As[spec](u.Spec),
 			dir: dir, env: env, module: config.ReadModule(os.DirFS(dir), ".", false), extra: extraArguments{variables: strings.Fields(test.flag)}}

@@ -53,10 +53,10 @@ func (pl *planner) routesFor(ctx context.Context, a attempt) (moved.Routes, erro
 			return i.Moved() || mayBeStranded || pl.unit.Mode.RolledBack
 		})
 	}
-	if !mayMatter || pl.unit.Previous.Routes == nil {
+	if !mayMatter {
 		return moved.Routes{}, nil
 	}
-	return pl.unit.Previous.Routes(ctx)
+	return pl.unit.History.Routes(ctx)
 }
 
 // improvedBy passes an attempt to a search, and reports whether that asks for another.

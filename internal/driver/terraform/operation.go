@@ -78,11 +78,11 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	}
 	switch {
 	case s.spec.Terraform.Terragrunt != nil: // get_repo_root() of newer versions ignores core.worktree
-		err = u.Checkout.WithGit(ctx, driver.GitInRoot, func() error { return s.throughTerragrunt(ctx, op, run) })
+		err = driver.WithGit(ctx, u.Source, driver.GitInRoot, func() error { return s.throughTerragrunt(ctx, op, run) })
 	case u.Checkout.Version == records.FirstCheckout:
 		err = s.directly(ctx, run)
 	default:
-		err = u.Checkout.WithGit(ctx, driver.GitInParent, func() error { return s.directly(ctx, run) })
+		err = driver.WithGit(ctx, u.Source, driver.GitInParent, func() error { return s.directly(ctx, run) })
 	}
 	return result, explainDownload(s.markRejection(err))
 }

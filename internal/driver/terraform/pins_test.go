@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
@@ -72,11 +73,11 @@ func planWithPins(t *testing.T, d *terraform.Driver, u driver.Unit, pins records
 
 // planWithFloor plans a Unit that runs the modules of own.
 func planWithFloor(t *testing.T, d *terraform.Driver, u driver.Unit, pins, own records.Versions) (p pinnedPlan) {
-	u.Pins = func() (driver.Pins, error) { return driver.Pins{Versions: pins, Floor: own.Modules}, nil }
-	u.OnResolved = func(r driver.Resolved) error {
+	drivertest.Wire(&u, drivertest.Stubs{Pins: func() (driver.Pins, error) { return driver.Pins{Versions: pins, Floor: own.Modules}, nil }})
+	drivertest.Wire(&u, drivertest.Stubs{Accept: func(r driver.Resolved) error {
 		p.Resolved = r
 		return nil
-	}
+	}})
 	plan, err := d.Plan(t.Context(), u)
 	p.release, p.warnings, p.err = plan.Outputs.Get("release").Str(), plan.Warnings, err
 	return p
@@ -252,13 +253,13 @@ func TestInitThatDropsThePins(t *testing.T) {
 			t.Fatal(err)
 		}
 		u, refused := unit(), errors.New("refused")
-		u.Pins = func() (driver.Pins, error) { return driver.Pins{Versions: tested.Versions}, nil }
-		u.OnResolved = func(r driver.Resolved) error {
+		drivertest.Wire(&u, drivertest.Stubs{Pins: func() (driver.Pins, error) { return driver.Pins{Versions: tested.Versions}, nil }})
+		drivertest.Wire(&u, drivertest.Stubs{Accept: func(r driver.Resolved) error {
 			if len(r.Missed) == 0 {
 				return nil
 			}
 			return refused
-		}
+		}})
 		result, err := newDriver(t, func(o *terraform.Options) { o.Tool = tool }).Reconcile(t.Context(), u)
 		if !errors.Is(err, refused) || result.Changes.Any() {
 			t.Errorf("%s: want the refusal and no changes, got %v and %+v", name, err, result.Changes)

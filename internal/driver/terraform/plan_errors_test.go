@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
@@ -265,8 +266,8 @@ func TestVariableThatOnlyTheDeploymentSets(t *testing.T) {
 			if c.before != "" {
 				deployed = deployed.WithAt(path.Dir(c.before), partAt(deployed, path.Dir(c.before)).With(path.Base(c.before), document.NewString("set")))
 			}
-			u.Previous.Spec = func(context.Context) *document.Node { return deployed }
-			u.Previous.SameInputs = func(context.Context) bool { return !c.edited }
+			drivertest.Wire(&u, drivertest.Stubs{DeployedSpec: func(context.Context) *document.Node { return deployed }})
+			drivertest.Wire(&u, drivertest.Stubs{SameInputs: func(context.Context) bool { return !c.edited }})
 			d := newDriver(t, func(o *terraform.Options) { o.Tool, o.Env = tool, append(o.Env, strings.Fields(c.job)...) })
 			plan, err := d.Plan(t.Context(), u)
 			wantFailure(t, plan, err, c.says, c.final)

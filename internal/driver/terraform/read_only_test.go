@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backendtest"
 )
@@ -72,7 +73,10 @@ func inBothTools[Row any](t *testing.T, rows map[string]Row, test func(t *testin
 }
 
 // A proposalKeeper accepts a plan, and keeps it.
-type proposalKeeper struct{ driver.Proposal }
+type proposalKeeper struct {
+	drivertest.NoLosses
+	driver.Proposal
+}
 
 func (k *proposalKeeper) Review(_ context.Context, p driver.Proposal) error {
 	k.Proposal = p
@@ -113,7 +117,7 @@ func TestOnlyAMissingStateOfANewUnitIsReplaced(t *testing.T) {
 		f, d, u := row.open(t, tool)
 		u.Mode.New = !row.deployed
 		var claimed string
-		u.Claim = func(c driver.Claim) error { claimed = c.Shown; return nil }
+		drivertest.Wire(&u, drivertest.Stubs{Claim: func(c driver.Claim) error { claimed = c.Shown; return nil }})
 		reviewed := &proposalKeeper{}
 		u.Reviewer = reviewed
 		plan, err := d.Plan(t.Context(), u)

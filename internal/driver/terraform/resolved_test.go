@@ -15,6 +15,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
@@ -71,10 +72,10 @@ func (s *moduleServer) settings() string {
 // resolvedBy plans a Unit, and returns the versions that the driver reports.
 func resolvedBy(t *testing.T, d *terraform.Driver, u driver.Unit) (resolved driver.Resolved) {
 	t.Helper()
-	u.OnResolved = func(r driver.Resolved) error {
+	drivertest.Wire(&u, drivertest.Stubs{Accept: func(r driver.Resolved) error {
 		resolved = r
 		return nil
-	}
+	}})
 	if _, err := d.Plan(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}

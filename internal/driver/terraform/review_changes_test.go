@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -23,7 +24,7 @@ func boundUnit(t *testing.T, b *binding, state, module string) driver.Unit {
 	if err != nil {
 		t.Fatal(err)
 	}
-	u := driver.Unit{QualifiedName: "app", Spec: spec, Checkout: driver.Checkout{Dir: t.TempDir()}, TempDir: t.TempDir(), Log: io.Discard, Reviewer: b}
+	u := drivertest.Unit(driver.Unit{QualifiedName: "app", Spec: spec, Checkout: driver.Checkout{Dir: t.TempDir()}, TempDir: t.TempDir(), Log: io.Discard, Reviewer: b})
 	gittest.Write(t, filepath.Join(u.Checkout.Dir, "main.tf"), "terraform {\n  backend \"local\" {}\n}\n"+module)
 	return u
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
@@ -39,6 +40,7 @@ resource "terraform_data" "app" {
 
 // A binding records plans until it is enforced, and then refuses whatever goes beyond the last one.
 type binding struct {
+	drivertest.NoLosses
 	reviewed []changeset.Change
 	enforced bool
 }
@@ -77,7 +79,7 @@ func testPlansBind(t *testing.T, tool string) {
 	unit := func(variables string, unknown ...string) driver.Unit {
 		spec, err := document.Decode("spec.yaml", fmt.Appendf(nil, "{source: {path: ., revision: %s}, terraform: {backend: {path: %q}, variables: {%s}, observeOutputs: []}}",
 			strings.Repeat("a", 40), state, variables))
-		u := driver.Unit{QualifiedName: "app", Spec: spec, Checkout: driver.Checkout{Dir: t.TempDir()}, TempDir: t.TempDir(), Log: io.Discard, Reviewer: b, Unknown: unknown}
+		u := drivertest.Unit(driver.Unit{QualifiedName: "app", Spec: spec, Checkout: driver.Checkout{Dir: t.TempDir()}, TempDir: t.TempDir(), Log: io.Discard, Reviewer: b, Unknown: unknown})
 		if err == nil {
 			err = os.WriteFile(filepath.Join(u.Checkout.Dir, "main.tf"), []byte(reviewedModule), 0o600)
 		}

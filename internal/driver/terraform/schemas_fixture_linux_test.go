@@ -20,6 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
@@ -164,6 +165,7 @@ func (f *cacheFixture) fresh() driver.Unit {
 
 // A shownPlan is a Reviewer that keeps the JSON of a plan.
 type shownPlan struct {
+	drivertest.NoLosses
 	Plan driver.Plan
 	JSON map[string]any
 }

@@ -94,8 +94,7 @@ func (c *cli) confirmMissing(ctx context.Context, d *Driver, extra []string, fai
 // s3ObjectWasUsed is stateWasUsed for another key of the module's s3 backend. It leaves the backend uninitialized.
 func (c *cli) s3ObjectWasUsed(ctx context.Context, d *Driver, extra []string, key string) (used bool, err error) {
 	probe := *c
-	probe.unit.Log = io.Discard
-	probe.unit.ReportDir = ""
+	probe.unit = c.unit.WithLog(io.Discard).WithoutReport()
 	probe.env = append(slices.Clip(c.env), "TF_WORKSPACE=default")
 	probe.spec.Terraform.Backend = append(slices.Clip(c.spec.Terraform.Backend), document.Entry[*document.Node]{Name: "key", Value: document.NewString(key)})
 	if err := c.forgetBackend(); err != nil {

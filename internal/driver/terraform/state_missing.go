@@ -82,13 +82,12 @@ func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 
 // deployedNothing plans the document of the last Receipt, and reports whether neither it nor its state has resources.
 func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
-	if u.Previous.WithUnit == nil {
+	if !u.History.HasReceipt() {
 		return false
 	}
 	empty := false
-	err := u.Previous.WithUnit(ctx, func(previous driver.Unit) error {
-		previous.Log = io.Discard
-		previous.Env = append(previous.Env, "TF_DATA_DIR=.terraform") // the caller may be using a shared one
+	err := u.History.WithDeployed(ctx, func(previous driver.Unit) error {
+		previous = previous.WithLog(io.Discard).WithVariable("TF_DATA_DIR=.terraform") // the caller may be using a shared one
 		p, err := operate(ctx, d, previous, operation{[]string{"plan"}, deploying}, func(s *session, ctx context.Context) (*plans.Plan, error) {
 			args, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_plan")
 			s.cli.env = append(s.cli.env, "TF_CLI_ARGS_plan="+narrowingFlag.ReplaceAllString(args, ""))
@@ -142,10 +141,10 @@ func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 
 // checkMoved refuses an empty state if the Unit has resources in another one, which the apply would duplicate and orphan.
 func (s *session) checkMoved(ctx context.Context, p *plans.Plan) error {
-	if p.Found || !createsResources(p) || s.unit.Previous.MovedFrom == nil {
+	if p.Found || !createsResources(p) {
 		return nil
 	}
-	from := s.unit.Previous.MovedFrom(ctx)
+	from := s.unit.History.MovedFrom(ctx)
 	// Check the old state even if it was recorded as empty, because a failed apply or an import may have added resources since.
 	if from == "" || (s.unit.Previous.State != stateHasResources && s.driver.deployedNothing(ctx, s.unit)) {
 		return nil

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
@@ -34,8 +35,8 @@ func TestExecRefusesToApply(t *testing.T) {
 		"apply":                 "apply would change the infrastructure without a record",
 		"destroy -auto-approve": "destroy would change the infrastructure without a record",
 	} {
-		u := driver.Unit{Spec: decodeMapping(t, "{source: {path: .}, terraform: {backend: {}, variables: {}, observeOutputs: []}}"),
-			Checkout: driver.Checkout{Dir: t.TempDir()}, TempDir: t.TempDir(), Log: io.Discard}
+		u := drivertest.Unit(driver.Unit{Spec: decodeMapping(t, "{source: {path: .}, terraform: {backend: {}, variables: {}, observeOutputs: []}}"),
+			Checkout: driver.Checkout{Dir: t.TempDir()}, TempDir: t.TempDir(), Log: io.Discard})
 		_, err := New(Options{}).RunTool(t.Context(), u, driver.Invocation{Args: strings.Fields(args)})
 		checkRefusal(t, args, want, err)
 	}
@@ -51,7 +52,7 @@ func TestReplacedAddressMustBeInThePlan(t *testing.T) {
 		"a.old":          "the Unit has no resource instance a.old;",
 		"a.new a.kept":   "the Unit has no resource instance a.kept;",
 	} {
-		s := &session{cli: &cli{}, unit: driver.Unit{Mode: driver.Mode{Replace: strings.Fields(addresses)}}}
+		s := &session{cli: &cli{}, unit: drivertest.Unit(driver.Unit{Mode: driver.Mode{Replace: strings.Fields(addresses)}})}
 		checkRefusal(t, addresses, want, s.checkReplaced(p))
 	}
 }
@@ -72,7 +73,7 @@ func TestEncryptedSettingsNeedAFormatThatTerraformReads(t *testing.T) {
 		"a.ini":         {"a = ENC\n[sops]\n", "it is a SOPS file in ini format, which Terraform cannot read"},
 	} {
 		text := strings.Replace(test.text, "ENC", "ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]", 1)
-		_, err := decryptSettings(t.Context(), driver.Unit{Sops: emptyDecrypter{}}, name, []byte(text))
+		_, err := decryptSettings(t.Context(), drivertest.Unit(driver.Unit{Sops: emptyDecrypter{}}), name, []byte(text))
 		checkRefusal(t, name, test.want, err)
 	}
 }
@@ -83,7 +84,7 @@ func TestUnsavedRecoveryFileMakesTheEffectUnknown(t *testing.T) {
 		t.TempDir(): "left recovery files, saved with mode 0600",
 		"":          erroredState + " could not be saved: there is no recovery directory",
 	} {
-		c := &cli{dir: t.TempDir(), unit: driver.Unit{KeepDir: keepDir}}
+		c := &cli{dir: t.TempDir(), unit: drivertest.Unit(driver.Unit{KeepDir: keepDir})}
 		if err := os.WriteFile(filepath.Join(c.dir, erroredState), []byte("{}"), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -111,7 +112,7 @@ func TestRemoteRunMustPrintAPlan(t *testing.T) {
 			}
 		}
 		// There is no tool, so the state's secrets cannot be read. That is no error here.
-		pl := &planner{cli: &cli{options: &Options{}, module: &config.Module{}, unit: driver.Unit{Log: io.Discard}}}
+		pl := &planner{cli: &cli{options: &Options{}, module: &config.Module{}, unit: drivertest.Unit(driver.Unit{Log: io.Discard})}}
 		_, err := pl.readRemotePlan(t.Context(), output)
 		checkRefusal(t, log, want, err)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
 
@@ -50,9 +51,9 @@ func TestInputThatNamesAnUnsetVariable(t *testing.T) {
 			u.Guessed = test.guessed
 			deployed := map[string]*document.Node{"own": u.Spec, "other": u.Spec.WithAt("/source/path", document.NewString("other"))}[test.deployed]
 			if !test.rollback {
-				u.Previous.HasPrecedent = func(_ context.Context, matches func(string, *document.Node) bool) (bool, error) {
+				drivertest.Wire(&u, drivertest.Stubs{HasPrecedent: func(_ context.Context, matches func(string, *document.Node) bool) (bool, error) {
 					return deployed != nil && matches("another", deployed), nil
-				}
+				}})
 			}
 			plan, err := terraform.New(s.options).Plan(t.Context(), u)
 			refused := strings.Contains(fmt.Sprint(err), "spec/inputs/size: sets no variable") && plan.FailsAnyway

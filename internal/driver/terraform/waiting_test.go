@@ -6,6 +6,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
+// A waitWatcher notes that a Unit waits.
+type waitWatcher struct {
+	driver.Scheduler
+	waits *bool
+}
+
+func (w waitWatcher) Waiting() { *w.waits = true }
+
 func TestAUnitWaitsOnceAResourceChanges(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]bool{
@@ -18,7 +26,7 @@ func TestAUnitWaitsOnceAResourceChanges(t *testing.T) {
 		`Acquiring state lock. This may take a few moments...`:               false,
 	} {
 		got := false
-		p := &progress{unit: driver.Unit{OnWaiting: func() { got = true }}}
+		p := &progress{unit: driver.Unit{Scheduler: waitWatcher{waits: &got}}}
 		if _, err := p.Write([]byte(line + "\n")); err != nil || got != want {
 			t.Errorf("%s: want waiting %t, got %t, %v", line, want, got, err)
 		}
@@ -34,7 +42,7 @@ func TestAUnitWaitsOnceItsPlanReads(t *testing.T) {
 		`      + input = "a.b: Reading..."`:                                 false,
 	} {
 		got := false
-		p := planProgress{driver.Unit{OnWaiting: func() { got = true }}}
+		p := planProgress{waitWatcher{waits: &got}}
 		if _, err := p.Write([]byte(line + "\n")); err != nil || got != want {
 			t.Errorf("%s: want waiting %t, got %t, %v", line, want, got, err)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
 )
 
@@ -47,7 +48,7 @@ func TestReapplyOfABundleWithASecret(t *testing.T) {
 			f.tool("npm", `[ "$1" = ci ] || { mkdir -p dist; `+c.page+" > dist/index.html; }")
 			u := f.variant(variant{"dev", "VITE_KEY", ""})
 			if !c.unnamed {
-				u.Checkout.Mentions = naming("VITE_KEY")
+				drivertest.Wire(&u, drivertest.Stubs{Mentions: naming("VITE_KEY")})
 			}
 			u.Env = driver.Overrides{"VITE_KEY=" + c.built}
 			first, _ := f.builds(u)
@@ -79,7 +80,7 @@ func TestReapplyOfABundleWithAnInheritedVariable(t *testing.T) {
 			f := newFixture(t)
 			f.tool("npm", `[ "$1" = ci ] || { mkdir -p dist; echo "$`+variable+`" > dist/index.html; }`)
 			u := f.variant(variant{"dev", "", ""})
-			u.Checkout.Mentions = naming(variable)
+			drivertest.Wire(&u, drivertest.Stubs{Mentions: naming(variable)})
 			f.options.Env = append(f.options.Env, variable+"=canary-2")
 			first, _ := f.builds(u)
 			f.options.Env = append(f.options.Env, variable+"=canary-3")

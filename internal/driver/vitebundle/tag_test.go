@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
 )
 
@@ -16,7 +17,7 @@ type variant struct{ environment, secret, links string }
 func (f *fixture) variant(v variant) driver.Unit {
 	u := f.unit()
 	u.Environment = v.environment
-	u.Checkout.LinkTargets = func(context.Context) (string, error) { return v.links, nil }
+	drivertest.Wire(&u, drivertest.Stubs{LinkTargets: func(context.Context) (string, error) { return v.links, nil }})
 	if v.secret != "" {
 		u.Spec = u.Spec.With("secretEnv", f.with("{"+v.secret+": SOURCE}").Spec)
 	}
@@ -112,7 +113,7 @@ func TestDeployedDocumentKeepsItsSharedTag(t *testing.T) {
 	first, _ := f.builds(f.variant(variant{"prod", "", "one"}))
 	f.recorded = first.Artifacts
 	inheriting := f.variant(variant{"prod", "", "one"})
-	inheriting.Checkout.Mentions = naming("PUBLIC_API")
+	drivertest.Wire(&inheriting, drivertest.Stubs{Mentions: naming("PUBLIC_API")})
 	for _, u := range []driver.Unit{inheriting, f.variant(variant{"prod", "PUBLIC_API", "one"})} {
 		if _, built := f.inJob("PUBLIC_API=x").builds(u); built {
 			t.Errorf("want no build with the secrets %v", u.Spec.Get("secretEnv").Any())
@@ -138,8 +139,8 @@ func TestInheritedVariableEndsSharing(t *testing.T) {
 		f := newFixture(t).inJob(variable)
 		for _, environment := range []string{"dev", "prod"} {
 			u := f.overlay(f.variant(variant{environment: environment}), "env: {REACT_APP_FIXED: y}")
-			u.SecretsOfOthers = func() []string { return []string{"REACT_APP_KEY"} }
-			u.Checkout.Mentions = naming("API", "PUBLIC_API", "GATSBY_API", "VUE_APP_API")
+			drivertest.Wire(&u, drivertest.Stubs{SecretsOfOthers: func() []string { return []string{"REACT_APP_KEY"} }})
+			drivertest.Wire(&u, drivertest.Stubs{Mentions: naming("API", "PUBLIC_API", "GATSBY_API", "VUE_APP_API")})
 			if _, built := f.builds(u); built != (environment == "dev" || !share) {
 				t.Errorf("%s: want the environments to share a bundle %t, but %s built: %t", variable, share, environment, built)
 			}

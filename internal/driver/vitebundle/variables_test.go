@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
 )
 
@@ -44,9 +45,9 @@ func TestVariablesThatABuildInherits(t *testing.T) {
 	}
 	u := f.overlay(f.unit(), "secretEnv: {REACT_APP_OWN: SOURCE}")
 	u.Env = driver.Overrides{"REACT_APP_OWN=own"}
-	u.SecretsOfOthers = func() []string {
+	drivertest.Wire(&u, drivertest.Stubs{SecretsOfOthers: func() []string {
 		return []string{"TOKEN", "VITE_KEY", "REACT_APP_KEY", "REACT_APP_OWN", "NEXT_PUBLIC_KEY"}
-	}
+	}})
 	result, _ := f.builds(u)
 	if want := "API=job\nNEXT_PUBLIC_API=job\nREACT_APP_API=job\nREACT_APP_OWN=own\nTOKEN=job\n"; f.calls() != want || result.Warnings != nil {
 		t.Errorf("want the variables %q without a warning, got %q, %q", want, f.calls(), result.Warnings)
@@ -61,7 +62,7 @@ func TestSiteThatNamesAWithheldVariable(t *testing.T) {
 	)
 	committing := func(settings string, deployed bool) func(*fixture, *driver.Unit) {
 		return func(_ *fixture, u *driver.Unit) {
-			u.Commit = func() (fs.FS, error) { return fstest.MapFS{"web/.env.production": {Data: []byte(settings)}}, nil }
+			drivertest.Wire(u, drivertest.Stubs{Commit: func() (fs.FS, error) { return fstest.MapFS{"web/.env.production": {Data: []byte(settings)}}, nil }})
 			if deployed {
 				u.Previous.Result = document.NewMap()
 			}
@@ -100,15 +101,15 @@ func TestSiteThatNamesAWithheldVariable(t *testing.T) {
 		}},
 		"the deployed inputs": {job: "VITE_API=canary", prepare: func(f *fixture, u *driver.Unit) {
 			f.uri()
-			u.Previous.Earlier = func(context.Context) map[string]*document.Node { return f.recorded }
+			drivertest.Wire(u, drivertest.Stubs{EarlierArtifacts: func(context.Context) map[string]*document.Node { return f.recorded }})
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
 			u := f.overlay(f.unit(), c.spec)
-			u.Checkout.Mentions = naming("VITE_API", "VITE_KEY", "REACT_APP_API", "REACT_APP_KEY")
-			u.SecretsOfOthers = func() []string { return []string{"VITE_KEY", "REACT_APP_KEY", "PUBLIC_KEY"} }
+			drivertest.Wire(&u, drivertest.Stubs{Mentions: naming("VITE_API", "VITE_KEY", "REACT_APP_API", "REACT_APP_KEY")})
+			drivertest.Wire(&u, drivertest.Stubs{SecretsOfOthers: func() []string { return []string{"VITE_KEY", "REACT_APP_KEY", "PUBLIC_KEY"} }})
 			if c.prepare != nil {
 				c.prepare(f, &u)
 			}

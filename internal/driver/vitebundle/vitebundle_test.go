@@ -83,8 +83,8 @@ func (f *fixture) with(spec string) driver.Unit {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	return driver.Unit{QualifiedName: "bundle", Spec: n, Checkout: driver.Checkout{Dir: f.source}, TempDir: f.t.TempDir(), Log: &f.log,
-		Previous: driver.Previous{Recorded: f.recorded}, Mode: driver.Mode{AcceptNewResult: f.accept}}
+	return drivertest.Unit(driver.Unit{QualifiedName: "bundle", Spec: n, Checkout: driver.Checkout{Dir: f.source}, TempDir: f.t.TempDir(), Log: &f.log,
+		Previous: driver.Previous{Recorded: f.recorded}, Mode: driver.Mode{AcceptNewResult: f.accept}})
 }
 
 func (f *fixture) reconcile() (driver.Result, error) {

@@ -72,8 +72,8 @@ func (k *knowledge) withBuildError(r report.UnitResult) report.UnitResult {
 
 // mayRenderLater reports whether the real values of a waiting Unit may end the error of its draft.
 func (k *knowledge) mayRenderLater(d *desired.Decision) bool {
-	u := driver.Unit{Spec: d.Draft}
-	u.Guessed, u.MadeUp = k.guessedValues(d.Unit)
+	guessed, madeUp := k.guessedValues(d.Unit)
+	u := driver.NewBareUnit(driver.Facts{Spec: d.Draft, Guessed: guessed, MadeUp: madeUp})
 	judge, ok := k.drivers[d.Declaration.Kind()].(driver.RenderingJudge)
 	return ok && judge.MayRenderLater(u, d.DraftErr)
 }

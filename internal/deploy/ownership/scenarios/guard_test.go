@@ -36,14 +36,14 @@ func (c claimer) Analyze(s driver.Subject) driver.Analysis {
 }
 
 func (c claimer) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	if err := u.Claim(claimOf(u.Spec)); err != nil {
+	if err := u.Guards.Claim(claimOf(u.Spec)); err != nil {
 		return driver.Result{}, err
 	}
 	return c.simulator.Reconcile(ctx, u)
 }
 
 func (c claimer) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
-	if err := u.Claim(claimOf(u.Spec)); err != nil {
+	if err := u.Guards.Claim(claimOf(u.Spec)); err != nil {
 		return nil, err
 	}
 	return c.simulator.Destroy(ctx, u)

@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// encryptedReads implements driver.Checkout.EncryptedReads.
-func (c *Checkout) encryptedReads() (files map[string][]byte, observed bool) {
+// EncryptedReads implements driver.Source.
+func (c *Checkout) EncryptedReads() (files map[string][]byte, observed bool) {
 	files, observed = map[string][]byte{}, c.files.RecordsReads()
 	mayMissReads := !observed || c.files.MayMissCopies()
 	for _, name := range c.files.EncryptedFiles() {

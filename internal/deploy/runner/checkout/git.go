@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// attachGit implements driver.Checkout.AttachGit. The Git directory is written at the first call, beside the checkout.
-func (c *Checkout) attachGit(ctx context.Context, at driver.GitLink) (detach func(), err error) {
+// AttachGit implements driver.Source. The Git directory is written at the first call, beside the checkout.
+func (c *Checkout) AttachGit(ctx context.Context, at driver.GitLink) (detach func(), err error) {
 	gitDir := c.Dir() + ".git"
 	if !c.exported {
 		commit, err := c.sources.Store.SourceSnapshot(ctx, c.call.Source.Revision)

@@ -12,8 +12,8 @@ import (
 // pipelineFile matches the files that define CI jobs.
 var pipelineFile = regexp.MustCompile(`^(\.(github|gitea|forgejo)/|\.gitlab-ci\.yml$)`)
 
-// mentions implements driver.Checkout.Mentions. It reads the commit and not the checkout, so that no access time changes.
-func (c *Checkout) mentions(variables []string) (map[string]string, error) {
+// Mentions implements driver.Source. It reads the commit and not the checkout, so that no access time changes.
+func (c *Checkout) Mentions(variables []string) (map[string]string, error) {
 	patterns := map[string]*regexp.Regexp{} // of the variables that are not found yet
 	for _, name := range variables {
 		patterns[name] = regexp.MustCompile(`\b` + regexp.QuoteMeta(name) + `\b`)

@@ -138,14 +138,14 @@ func callSteps() map[string]enginetest.Step {
 		"read-peers": func(w *enginetest.World, step string) {
 			readFirst(w, func(ctx context.Context, u driver.Unit) error {
 				w.Do(step)
-				_, err := u.Ownership(ctx)
+				_, err := u.Neighborhood.Ownership(ctx)
 				return err
 			})
 		},
 		// read-previous makes the driver read the Unit as it was deployed.
 		"read-previous": func(w *enginetest.World, _ string) {
 			readFirst(w, func(ctx context.Context, u driver.Unit) error {
-				return u.Previous.WithUnit(ctx, func(driver.Unit) error { return nil })
+				return u.History.WithDeployed(ctx, func(driver.Unit) error { return nil })
 			})
 		},
 	}
@@ -189,7 +189,7 @@ type ownedState struct{ passwordOutput }
 const stateOwner = "tofu 1.13.0"
 
 func (d ownedState) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
-	u.Tool(stateOwner)
+	u.Versions.NoteTool(stateOwner)
 	return d.Driver.Reconcile(ctx, u)
 }
 

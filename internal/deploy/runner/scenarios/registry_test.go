@@ -37,7 +37,7 @@ func isOlder(a, b string) bool { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.
 
 // install returns the Unit with the versions that it gets as variables.
 func (r moduleRegistry) install(u driver.Unit) (driver.Unit, error) {
-	pins, err := u.Pins()
+	pins, err := u.Versions.Pins()
 	if err != nil {
 		return u, err
 	}
@@ -63,7 +63,7 @@ func (r moduleRegistry) install(u driver.Unit) (driver.Unit, error) {
 	variables := document.NewMap(settings.Get("variables").Fields()...).
 		With("module", document.NewString(module.Version)).With("provider", document.NewString(provider))
 	u.Spec = u.Spec.With("terraform", settings.With("variables", variables))
-	return u, u.OnResolved(resolved)
+	return u, u.Versions.Accept(resolved)
 }
 
 func (r moduleRegistry) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {

@@ -20,7 +20,7 @@ func TestDriverLearnsOfALaterCommand(t *testing.T) {
 		Given: "unit dev/app; command dev/restart; deploy dev",
 		Steps: map[string]enginetest.Step{"needs-command": func(w *enginetest.World, _ string) {
 			readFirst(w, func(_ context.Context, u driver.Unit) error {
-				if !u.Rollout.CommandFollows() {
+				if !u.Neighborhood.CommandFollows() {
 					return errors.New(alone)
 				}
 				return nil

@@ -83,15 +83,15 @@ func TestHiddenValuesInOutputs(t *testing.T) {
 		_, _ = io.WriteString(driver.NewLines(io.Discard, g.Mask), "::add-mask::"+r.masked+"\n") // it never fails
 
 		outputs := func(text string) *document.Node { return document.NewMap().With("x", document.NewString(text)) }
-		u := driver.Unit{Kind: "Command", Spec: decode(t, "observeOutputs: [x]"),
-			Commit: func() (fs.FS, error) { return fstest.MapFS{"a": {Data: []byte(r.committed)}}, nil }}
-		u.Previous.Secrets.IsRecorded = func(match func(*document.Node) bool) bool { return match(outputs(r.earlier)) }
+		u := drivertest.Unit(driver.Unit{Kind: "Command", Spec: decode(t, "observeOutputs: [x]")})
+		drivertest.Wire(&u, drivertest.Stubs{Commit: func() (fs.FS, error) { return fstest.MapFS{"a": {Data: []byte(r.committed)}}, nil }})
+		drivertest.Wire(&u, drivertest.Stubs{HasRecorded: func(match func(*document.Node) bool) bool { return match(outputs(r.earlier)) }})
 		const ciphertext = "ENC[AES256_GCM,data:,iv:a,tag:a,type:str]"
 		for file, plain := range map[string]string{"sops: " + ciphertext: r.yaml, "sops_mac=" + ciphertext: r.dotenv} {
 			if plain == "" {
 				continue
 			}
-			tool := sops{guard: g, owner: ownerOf(u), tempDir: t.TempDir(), env: []string{"PATH=" + filepath.Dir(decryptsAsIs), "PLAIN=" + plain}}
+			tool := sops{guard: g, owner: ownerOf(u.Facts), tempDir: t.TempDir(), env: []string{"PATH=" + filepath.Dir(decryptsAsIs), "PLAIN=" + plain}}
 			if err := tool.redact(t.Context(), "secrets", []byte(file), driver.RedactAllValues); err != nil {
 				t.Fatal(err)
 			}
@@ -121,7 +121,7 @@ func (allowsAll) Secrets(_ fs.FS, _, recorded *document.Node) ([]string, error) 
 func TestOnlyUnintendedRecordsAreWarnedOf(t *testing.T) {
 	t.Parallel()
 	g := NewGuard(Config{Mask: driver.NewMasker("made-up-4711")})
-	u := driver.Unit{Kind: "Command", Spec: decode(t, "observeOutputs: [x]")}
+	u := drivertest.Unit(driver.Unit{Kind: "Command", Spec: decode(t, "observeOutputs: [x]")})
 	if got := g.OutputWarnings(allowsAll{}, u, decode(t, "x: made-up-4711")); got != nil {
 		t.Errorf("an allowed output: got %v", got)
 	}

@@ -45,8 +45,8 @@ func TestCheckOutputs(t *testing.T) {
 	} {
 		g := NewGuard(Config{Job: []string{"OWN=" + tc.own, "OTHER=" + tc.other}})
 		g.Declare("Terraform", node(`secretEnv: {A: OTHER}`))
-		u := driver.Unit{Kind: "Terraform", Previous: driver.Previous{Result: node(tc.previous)},
-			Spec: node(`secretEnv: {A: OWN}, terraform: {observeOutputs: [x], variables: {` + tc.variables + `}}`)}
+		u := drivertest.Unit(driver.Unit{Kind: "Terraform", Previous: driver.Previous{Result: node(tc.previous)},
+			Spec: node(`secretEnv: {A: OWN}, terraform: {observeOutputs: [x], variables: {` + tc.variables + `}}`)})
 		if err := g.CheckOutputs(drivertest.Stub{}, u, node(tc.outputs)); (err != nil) != tc.refused {
 			t.Errorf("%s: want refused %t, got %v", tc.name, tc.refused, err)
 		}
@@ -84,10 +84,10 @@ func TestCheckOutputsKnowsTheJobsPasswords(t *testing.T) {
 	}
 	mapping := func(key, value string) *document.Node { return document.NewMap().With(key, document.NewString(value)) }
 	for _, r := range rows {
-		u := driver.Unit{Kind: "Command", Previous: driver.Previous{Result: mapping("x", r.previous)},
+		u := drivertest.Unit(driver.Unit{Kind: "Command", Previous: driver.Previous{Result: mapping("x", r.previous)},
 			Spec: document.NewMap().With("env", mapping("A", r.spec)).With("secretEnv", mapping("B", "DECLARED_PASS")).
-				With("observeOutputs", document.NewStrings([]string{"x"})),
-			Commit: func() (fs.FS, error) { return fstest.MapFS{"a/b": {Data: []byte(r.file)}, "c": {}}, nil }}
+				With("observeOutputs", document.NewStrings([]string{"x"}))})
+		drivertest.Wire(&u, drivertest.Stubs{Commit: func() (fs.FS, error) { return fstest.MapFS{"a/b": {Data: []byte(r.file)}, "c": {}}, nil }})
 		err := NewGuard(Config{Job: []string{r.variable}}).CheckOutputs(drivertest.Stub{}, u, mapping("x", r.output))
 		if (err != nil) != r.refused {
 			t.Errorf("%s: want refused %t, got %v", r.name, r.refused, err)

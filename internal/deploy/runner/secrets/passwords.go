@@ -1,12 +1,10 @@
 package secrets
 
 import (
-	"context"
 	"io/fs"
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -25,25 +23,10 @@ func passwordsIn(job []string) (found []secret) {
 	return found
 }
 
-// commit implements driver.Unit.Commit.
-func (g *Guard) commit(ctx context.Context, spec *document.Node) (fs.FS, error) {
-	if revision := spec.Path("source", "revision").Str(); revision != "" {
-		return g.Store.SourceSnapshot(ctx, revision)
-	}
-	head, err := g.Store.Resolve(ctx, "HEAD")
-	if err != nil {
-		return nil, err
-	}
-	return g.Store.SourceSnapshot(ctx, head)
-}
-
 // inCommit reports whether a file of a Unit's commit matches. It does not search the checkout, to which tools write their secrets. A commit
 // or file that cannot be read proves nothing, so it does not match.
-func inCommit(u driver.Unit, match func(string) bool) (found bool) {
-	if u.Commit == nil {
-		return false
-	}
-	files, err := u.Commit()
+func inCommit(git driver.Git, match func(string) bool) (found bool) {
+	files, err := git.Commit()
 	if err != nil {
 		return false
 	}

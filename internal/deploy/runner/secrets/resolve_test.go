@@ -83,7 +83,7 @@ func TestResolve(t *testing.T) {
 		{source: "SEALED", err: "SEALED holds SOPS ciphertext"},
 	} {
 		u := driver.Unit{Kind: "Terraform", Checkout: driver.Checkout{Dir: dir}, TempDir: t.TempDir(), Spec: decode(t, "source: {path: .}\nsecretEnv: {A: "+tt.source+"}")}
-		_, err := g.Resolve(t.Context(), &u, outputs, required)
+		err := resolveInto(t, g, &u, outputs)
 		if (err != nil) != (tt.err != "") || err != nil && !strings.Contains(err.Error(), tt.err) {
 			t.Errorf("%s: want the error %q, got %v", tt.source, tt.err, err)
 		}
@@ -102,7 +102,7 @@ func TestDecryptRedactsOnlyEncryptedValues(t *testing.T) {
 	}
 	dir, g := encrypted(t, files)
 	u := driver.Unit{Kind: "Terraform", TempDir: t.TempDir()}
-	if _, err := g.Resolve(t.Context(), &u, nil, required); err != nil {
+	if err := resolveInto(t, g, &u, nil); err != nil {
 		t.Fatal(err)
 	}
 	for name := range files {
@@ -143,12 +143,18 @@ secretEnv:
 		return Output{}, nil
 	}
 	u := driver.Unit{Kind: "Command", Spec: spec}
-	optional, needed := NewGuard(Config{Job: []string{"GITHUB_ACTIONS=true"}, Mask: driver.NewMasker()}).
-		Resolve(t.Context(), &u, outputs, func(at string) driver.SecretNeed { return needs[at] })
+	_, _, optional, needed := NewGuard(Config{Job: []string{"GITHUB_ACTIONS=true"}, Mask: driver.NewMasker()}).
+		Resolve(t.Context(), u.Facts, outputs, func(at string) driver.SecretNeed { return needs[at] })
 	if optional == nil || optional.Error() != "spec.secretEnv.MAYBE: the variable ABSENT is unset or empty; set it in the job; if the generated workflow lacks it, run gitopsctr create workflow --force" {
 		t.Errorf("optional: want only ABSENT, got %v", optional)
 	}
 	if needed == nil || !strings.HasSuffix(needed.Error(), "the variable SHARED is unset or empty; set it in the job; if the generated workflow lacks it, run gitopsctr create workflow --force") {
 		t.Errorf("required: want only SHARED, got %v", needed)
 	}
+}
+
+// resolveInto gives a Unit its secrets, all of which are required.
+func resolveInto(t *testing.T, g *Guard, u *driver.Unit, outputs OutputFunc) (err error) {
+	u.Access, u.Sops, _, err = g.Resolve(t.Context(), u.Facts, outputs, required)
+	return err
 }

@@ -63,7 +63,7 @@ func TestFromSopsNeedsAFileThatTheJobCanDecrypt(t *testing.T) {
 				u.Spec = u.Spec.With("source", decode(t, "path: ."))
 				u.Checkout.Dir = dir
 			}
-			_, err := g.Resolve(t.Context(), &u, nil, required)
+			err := resolveInto(t, g, &u, nil)
 			if (err != nil) != (tt.wantErr != "") || err != nil && !strings.Contains(err.Error(), tt.wantErr) {
 				t.Errorf("want the error %q, got %v", tt.wantErr, err)
 			}
@@ -86,7 +86,7 @@ func TestNestedPlanDecryptsAsTheOuterOneDoes(t *testing.T) {
 	u := driver.Unit{Kind: "Command", TempDir: dir, Spec: decode(t, "{source: {path: .}, secretEnv: {TOKEN: {fromSops: {file: secret}}}}")}
 	u.Checkout.Dir = dir
 
-	if _, err := outer.Nested().Resolve(t.Context(), &u, nil, required); err != nil {
+	if err := resolveInto(t, outer.Nested(), &u, nil); err != nil {
 		t.Fatal(err)
 	}
 	if got, _ := driver.Lookup(u.Env, "TOKEN"); got != "/job/key.txt" {
@@ -103,7 +103,7 @@ func TestSopsIsInstalledOnceForAllFiles(t *testing.T) {
 		return "", errors.New("no network")
 	}})
 	u := driver.Unit{Kind: "Command", TempDir: t.TempDir(), Spec: decode(t, "{}")}
-	if _, err := g.Resolve(t.Context(), &u, nil, required); err != nil {
+	if err := resolveInto(t, g, &u, nil); err != nil {
 		t.Fatal(err)
 	}
 	file := []byte(`{"data": "ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]", "sops": {}}`)

@@ -16,9 +16,9 @@ func CheckArchives(ctx context.Context, u driver.Unit) (warnings []string, _ err
 		return nil, nil
 	}
 	tolerated := present
-	if u.Previous.WithUnit != nil && !u.Mode.RolledBack {
-		// If the deployed version is unavailable, it may have had them all.
-		_ = u.Previous.WithUnit(ctx, func(deployed driver.Unit) error {
+	if !u.Mode.RolledBack {
+		// If there is no deployed version, or it is unavailable, all are tolerated.
+		_ = u.History.WithDeployed(ctx, func(deployed driver.Unit) error {
 			tolerated = contradictionsOf(deployed)
 			return nil
 		})

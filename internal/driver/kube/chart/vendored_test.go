@@ -15,6 +15,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 )
 
 type edits map[string]string
@@ -64,7 +65,7 @@ func vendoringUnit(t *testing.T, later edits) driver.Unit {
 	write(later)
 	spec, err := document.Decode("spec.yaml", []byte("source: {path: app}"))
 	must(err)
-	return driver.Unit{Spec: spec, Checkout: driver.Checkout{Dir: root}}
+	return drivertest.Unit(driver.Unit{Spec: spec, Checkout: driver.Checkout{Dir: root}})
 }
 
 func TestContradictions(t *testing.T) {
@@ -169,7 +170,7 @@ func TestOnlyANewContradictionFails(t *testing.T) {
 	} {
 		u := vendoringUnit(t, c.next)
 		u.Mode.RolledBack = c.rolledBack
-		u.Previous.WithUnit = func(_ context.Context, call func(driver.Unit) error) error { return call(vendoringUnit(t, c.deployed)) }
+		drivertest.Wire(&u, drivertest.Stubs{WithDeployed: func(_ context.Context, call func(driver.Unit) error) error { return call(vendoringUnit(t, c.deployed)) }})
 		if warnings, err := CheckArchives(t.Context(), u); (err != nil) != c.fails || (len(warnings) == 0) != c.fails {
 			t.Errorf("%s: got %q and %v", name, warnings, err)
 		}

@@ -27,12 +27,7 @@ func New(u driver.Unit, c *cluster.Cluster, identity cluster.Identity) *Finder {
 }
 
 // Neighbors returns the other Units that deploy Kubernetes objects.
-func (f *Finder) Neighbors() []driver.Neighbor { return listed(f.unit.Neighbors) }
-
-// listed calls a function of driver.Unit that lists neighbors, if it is set.
-func listed(list func() []driver.Neighbor) []driver.Neighbor {
-	if list == nil {
-		return nil
-	}
-	return list()
+func (f *Finder) Neighbors() []driver.Neighbor {
+	all, _ := f.unit.Neighborhood.Neighbors()
+	return all
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
@@ -38,18 +39,18 @@ func (f *fixture) finder() *deployers.Finder {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	u := driver.Unit{Environment: "dev", QualifiedName: f.name}
-	u.Ownership = func(context.Context) (driver.Ownership, error) {
+	u := drivertest.Unit(driver.Unit{Environment: "dev", QualifiedName: f.name})
+	drivertest.Wire(&u, drivertest.Stubs{Ownership: func(context.Context) (driver.Ownership, error) {
 		return driver.Ownership{Deleted: func(kind, name string) bool { return kind+" "+name == f.tombstone }}, nil
-	}
+	}})
 	if f.neighbors != nil {
-		u.Neighbors = func() []driver.Neighbor { return f.neighbors }
+		drivertest.Wire(&u, drivertest.Stubs{Neighbors: func() []driver.Neighbor { return f.neighbors }})
 	}
 	if f.unpublished != nil {
-		u.Unpublished = func() []driver.Neighbor { return f.unpublished }
+		drivertest.Wire(&u, drivertest.Stubs{Unpublished: func() []driver.Neighbor { return f.unpublished }})
 	}
 	u.Mode.RolledBack = f.earlier != nil
-	u.Earlier = func() []driver.Neighbor { return f.earlier }
+	drivertest.Wire(&u, drivertest.Stubs{Earlier: func() []driver.Neighbor { return f.earlier }})
 	return deployers.New(u, c, "here@server")
 }
 

@@ -20,17 +20,18 @@ import (
 // ManagerGivesUp reports whether the KubernetesManifests Unit with a field manager is known to declare an object no longer. In a
 // rollback, that includes a Unit of this environment that is deleted or marked for deletion.
 func (f *Finder) ManagerGivesUp(ctx context.Context, manager string, id manifest.ID) bool {
-	for _, n := range f.Neighbors() {
+	neighbors, known := f.unit.Neighborhood.Neighbors()
+	for _, n := range neighbors {
 		if managed.UnitManager(f.unit.Environment, n.Name) == manager {
 			return f.lacks(ctx, n, id)
 		}
 	}
-	isDeleted := f.unit.Neighbors != nil && strings.HasPrefix(manager, managed.UnitManager(f.unit.Environment, ""))
+	isDeleted := known && strings.HasPrefix(manager, managed.UnitManager(f.unit.Environment, ""))
 	declares := func(n driver.Neighbor) bool { // the Unit may only have been renamed
 		declared, _ := f.declaredBy(ctx, n, id)
 		return slices.Contains(declared, id.Key())
 	}
-	return f.unit.Mode.RolledBack && isDeleted && !slices.ContainsFunc(f.Neighbors(), declares)
+	return f.unit.Mode.RolledBack && isDeleted && !slices.ContainsFunc(neighbors, declares)
 }
 
 // ReleaseGivesUp reports whether the Unit of a release has yet to be deployed, and is known to declare an object no longer.

@@ -188,7 +188,7 @@ func AdoptsAgain(ctx context.Context, u driver.Unit) bool {
 	if !u.Mode.Reapply {
 		return false
 	}
-	return u.Mode.Redeploy || u.Previous.Spec == nil || !document.Equal(u.Previous.Spec(ctx), u.Spec)
+	return u.Mode.Redeploy || !document.Equal(u.History.DeployedSpec(ctx), u.Spec)
 }
 
 // Unadopted collects the delivered objects that a GitOps tool still tracks or owns fields of, by the tool's field manager. An

@@ -27,7 +27,7 @@ func both(first, second func(*situation)) func(*situation) {
 }
 
 func commandFollows(follows bool) func(*situation) {
-	return func(s *situation) { s.release.Rules.CommandFollows = func() bool { return follows } }
+	return func(s *situation) { s.release.CommandFollows = func() bool { return follows } }
 }
 
 func TestOnDelete(t *testing.T) {

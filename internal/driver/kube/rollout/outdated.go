@@ -59,8 +59,8 @@ func (f oldFailures) explain(w workload, verdict *PolicyError) bool {
 // withExemptions returns a workload whose old failures are exempt if a later Command may replace them. If they failed the release, that
 // Command would not run, and no fix or rollback would ever reach them.
 func (w *Watcher) withExemptions(of workload) workload {
-	lenient, commandFollows := w.oldFailures.exempt(of), w.release.Rules.CommandFollows
-	if len(lenient.exempt) == 0 || commandFollows == nil || !commandFollows() {
+	lenient := w.oldFailures.exempt(of)
+	if len(lenient.exempt) == 0 || !w.release.CommandFollows() {
 		return of
 	}
 	return lenient

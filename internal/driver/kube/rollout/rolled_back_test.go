@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -14,7 +15,7 @@ func TestRolledBackFailureAdvisesOnlyLogsThatRemain(t *testing.T) {
 	for recording, wantsCommand := range map[string]bool{"crash-loop": false, "job-fails": true} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newReplay(t, recording)
-			release := Release{Before: s.objectsAt(-1, isDeclared), Log: func(string) {}, Warn: func(string) {}}
+			release := Release{Before: s.objectsAt(-1, isDeclared), CommandFollows: driver.NoNeighborhood.CommandFollows, Log: func(string) {}, Warn: func(string) {}}
 			for _, live := range s.objects(isDeclared) {
 				release.Objects = append(release.Objects, manifest.IDOf(live))
 			}

@@ -20,6 +20,8 @@ import (
 // A Release is one deployment of a Unit.
 type Release struct {
 	Rules driver.RolloutRules
+	// CommandFollows is that of driver.Neighborhood.
+	CommandFollows func() bool
 	// Objects are those that the Unit declares, without hooks. Before has the live ones and the leftovers of hooks, as they were before the
 	// first write.
 	Objects []manifest.ID

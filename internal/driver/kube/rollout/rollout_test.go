@@ -60,7 +60,7 @@ func runRows(t *testing.T, rows map[string]row) {
 func (r row) run(t *testing.T) {
 	var out strings.Builder
 	s := &situation{replay: newReplay(t, r.recording), t: t}
-	s.release = Release{Before: s.objectsAt(-1, isDeclared),
+	s.release = Release{Before: s.objectsAt(-1, isDeclared), CommandFollows: driver.NoNeighborhood.CommandFollows,
 		Log: func(line string) { fmt.Fprintln(&out, line) }, Warn: func(text string) { fmt.Fprintln(&out, "WARN", text) }}
 	s.release.Rules.Policy = r.policy
 	for _, live := range s.objects(isDeclared) {

@@ -3,6 +3,7 @@ package delivery_test
 import (
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
@@ -30,7 +31,7 @@ func TestConflictInAPlan(t *testing.T) {
 		"no dry run confirms it":          warns(failing("try", kubetest.ErrDenied)),
 		"its other Unit waits, and may give it up": warns(func(f *fixture) {
 			f.Apply("gitopsctr-dev-db", object("v1", "ConfigMap", "a", "data: {x: three}"))
-			f.peer("db", a, "").Waiting = true
+			f.peer("db", a, "").State = driver.NeighborWaiting
 		}),
 		"a rollback": warns(func(f *fixture) {
 			f.Apply("operator", object("v1", "ConfigMap", "a", "data: {x: three}"))

@@ -10,11 +10,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 )
 
 // A lossWatcher is a reviewer that notes whether a plan deletes data, and the marker that prevents that.
 type lossWatcher struct {
+	drivertest.NoLosses
 	losesData bool
 	marker    string
 }
@@ -46,7 +48,7 @@ func TestMarkersAgainstExternalPruning(t *testing.T) {
 		}
 		removed := "apiVersion: v1\nkind: " + c.kind + "\nmetadata: {name: uploads, annotations: {" + c.annotation + "}}"
 		var got lossWatcher
-		u := driver.Unit{Spec: spec, Log: io.Discard, Published: map[string][]byte{"all.yaml": []byte(removed)}, Reviewer: &got}
+		u := drivertest.Unit(driver.Unit{Spec: spec, Log: io.Discard, Published: map[string][]byte{"all.yaml": []byte(removed)}, Reviewer: &got})
 		d, err := New(u, Options{Clusters: &cluster.Connector{}})
 		if err != nil {
 			t.Fatal(err)

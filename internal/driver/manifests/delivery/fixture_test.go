@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/delivery"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
@@ -59,6 +60,7 @@ func runRows(t *testing.T, rows map[string]row) {
 
 // A fixture is a cluster, and the records that Git has of the Unit and its environment.
 type fixture struct {
+	drivertest.NoLosses
 	*kubetest.Server
 	t *testing.T
 	// other is a second cluster, with the context "other".
@@ -90,8 +92,8 @@ const manager = "gitopsctr-dev-app"
 func newFixture(t *testing.T, r row) *fixture {
 	f := &fixture{Server: kubetest.New(t), t: t, other: kubetest.New(t), chart: r.chart, settings: r.settings}
 	f.options.Clusters = kubetest.Connector(t, map[string]*kubetest.Server{"test": f.Server, "alias": f.Server, "other": f.other})
-	f.unit = driver.Unit{Environment: "dev", QualifiedName: "app", Kind: "KubernetesManifests", Log: &f.log, Journal: f, Reviewer: f,
-		Ownership: func(context.Context) (driver.Ownership, error) { return f.ownership, nil }}
+	f.unit = drivertest.Unit(driver.Unit{Environment: "dev", QualifiedName: "app", Kind: "KubernetesManifests", Log: &f.log, Journal: f, Reviewer: f})
+	drivertest.Wire(&f.unit, drivertest.Stubs{Ownership: func(context.Context) (driver.Ownership, error) { return f.ownership, nil }})
 	if r.deployed != "" {
 		f.deploy(r.deployed)
 	}
@@ -212,10 +214,10 @@ func (f *fixture) deploy(manifests string) {
 		f.t.Fatal(err)
 	}
 	spec := f.spec(manifests, f.settings)
-	f.unit.Previous.Spec = func(context.Context) *document.Node { return spec }
-	f.unit.Previous.Payloads = func(context.Context) []driver.PublishedPayload {
+	drivertest.Wire(&f.unit, drivertest.Stubs{DeployedSpec: func(context.Context) *document.Node { return spec }})
+	drivertest.Wire(&f.unit, drivertest.Stubs{Payloads: func(context.Context) []driver.PublishedPayload {
 		return []driver.PublishedPayload{{Digest: unitspec.Decode(spec).Materialization.Digest, Files: payload(manifests)}}
-	}
+	}})
 }
 
 // interrupt runs an operation that fails at a request.
@@ -245,8 +247,8 @@ func (f *fixture) before(request string, change func()) {
 }
 
 // peer adds another Unit of the same kind.
-func (f *fixture) peer(name, manifests, settings string) *driver.Peer {
-	f.ownership.Peers = append(f.ownership.Peers, driver.Peer{Name: name, Spec: f.spec(manifests, settings),
+func (f *fixture) peer(name, manifests, settings string) *driver.Neighbor {
+	f.ownership.Peers = append(f.ownership.Peers, driver.Neighbor{Name: name, Spec: f.spec(manifests, settings),
 		Payload: func() (map[string][]byte, error) { return payload(manifests), nil }})
 	return &f.ownership.Peers[len(f.ownership.Peers)-1]
 }

@@ -131,10 +131,7 @@ func (h *history) loadReceipt(ctx context.Context, receipt *unitspec.Applied, pr
 
 // previousDelivery returns the settings of the last successful run. They are empty if that document is not available.
 func previousDelivery(ctx context.Context, u driver.Unit) unitspec.Delivery {
-	if u.Previous.Spec == nil {
-		return unitspec.Delivery{}
-	}
-	return unitspec.Decode(u.Previous.Spec(ctx)).Delivery
+	return unitspec.Decode(u.History.DeployedSpec(ctx)).Delivery
 }
 
 // rememberStored is remember for a record whose ID is still encoded.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -47,11 +48,9 @@ func TestReleaseToAPausedDeployment(t *testing.T) {
 			}
 			f.Edit("controller", object("apps/v1", "Deployment", "web", "status: {replicas: 4}"))
 			payloads := []driver.PublishedPayload{{Digest: "two", Files: payload(two)}}
-			if deployed := f.unit.Previous.Payloads; deployed != nil {
-				payloads = append(payloads, deployed(f.t.Context())...)
-			}
+			payloads = append(payloads, f.unit.History.Payloads(f.t.Context())...)
 			f.unit.Previous.Dirty = true
-			f.unit.Previous.Payloads = func(context.Context) []driver.PublishedPayload { return payloads }
+			drivertest.Wire(&f.unit, drivertest.Stubs{Payloads: func(context.Context) []driver.PublishedPayload { return payloads }})
 		}
 	}
 	resumed := func(f *fixture) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
@@ -145,7 +146,7 @@ func TestPruningKeepsTheSettingsOfAnUnfinishedJob(t *testing.T) {
 func TestPruningBesideOtherUnits(t *testing.T) {
 	const release = "HelmRelease"
 	waits := func(name, settings string) func(*fixture) {
-		return func(f *fixture) { f.peer(name, "", settings).Waiting = true }
+		return func(f *fixture) { f.peer(name, "", settings).State = driver.NeighborWaiting }
 	}
 	runRows(t, map[string]row{
 		"a peer declares it":                    moves("a db", func(f *fixture) { f.peer("db", a, "") }),
@@ -190,19 +191,27 @@ func TestPruningBesideOtherUnits(t *testing.T) {
 			p.Spec = p.Spec.WithAt("/materialization/metadata/inventory", f.node("{list: [{kind: ConfigMap}]}").Get("list"))
 		}},
 		"unreadable records": {deployed: app + a, next: app, fails: "no remote", given: func(f *fixture) {
-			f.unit.Ownership = func(context.Context) (driver.Ownership, error) { return driver.Ownership{}, errors.New("no remote") }
+			drivertest.Wire(&f.unit, drivertest.Stubs{Ownership: func(context.Context) (driver.Ownership, error) { return driver.Ownership{}, errors.New("no remote") }})
 		}},
 
-		"a release declares it":         moves("a", func(f *fixture) { f.unit.Neighbors = f.neighbor("db", release, driver.NeighborPending, a) }),
-		"a document in Git declares it": moves("a", func(f *fixture) { f.unit.Unpublished = f.neighbor("db", f.unit.Kind, driver.NeighborUnpublished, a) }),
-		"a document in Git has another": pruned(func(f *fixture) {
-			f.unit.Unpublished = f.neighbor("db", release, driver.NeighborUnpublished, secret("a"))
+		"a release declares it": moves("a", func(f *fixture) {
+			drivertest.Wire(&f.unit, drivertest.Stubs{Neighbors: f.neighbor("db", release, driver.NeighborPending, a)})
 		}),
-		"a published peer is not asked":   pruned(func(f *fixture) { f.unit.Neighbors = f.neighbor("db", f.unit.Kind, driver.NeighborPending, a) }),
+		"a document in Git declares it": moves("a", func(f *fixture) {
+			drivertest.Wire(&f.unit, drivertest.Stubs{Unpublished: f.neighbor("db", f.unit.Kind, driver.NeighborUnpublished, a)})
+		}),
+		"a document in Git has another": pruned(func(f *fixture) {
+			drivertest.Wire(&f.unit, drivertest.Stubs{Unpublished: f.neighbor("db", release, driver.NeighborUnpublished, secret("a"))})
+		}),
+		"a published peer is not asked": pruned(func(f *fixture) {
+			drivertest.Wire(&f.unit, drivertest.Stubs{Neighbors: f.neighbor("db", f.unit.Kind, driver.NeighborPending, a)})
+		}),
 		"a Unit of another Stack waits":   pruned(waits("store/db", "")),
 		"a Unit of another cluster waits": pruned(waits("db", "kubeContext: other")),
 		"a Unit of another Stack waits, and declares it": {deployed: app + a, next: app, plan: "move ConfigMap a", deferred: "a",
-			given: func(f *fixture) { f.unit.Neighbors = f.neighbor("store/db", f.unit.Kind, driver.NeighborWaiting, a) }},
+			given: func(f *fixture) {
+				drivertest.Wire(&f.unit, drivertest.Stubs{Neighbors: f.neighbor("store/db", f.unit.Kind, driver.NeighborWaiting, a)})
+			}},
 		"a Unit waits": {deployed: app + a, given: waits("db", ""), next: app, plan: "destroy ConfigMap a", deferred: "a db",
 			says: "pruning of ConfigMap a is deferred until Unit db is rendered"},
 		"a Unit still waits": {deployed: app + a, next: app, deferred: "a db", says: "is deferred until", omits: "WARN", given: func(f *fixture) {

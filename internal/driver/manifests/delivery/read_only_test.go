@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
@@ -27,11 +28,11 @@ func TestReadOnlyPlanOfARewrittenJob(t *testing.T) {
 				f.Delete("Job shop/j")
 			}
 			rewritten(f)
-			payloads := f.unit.Previous.Payloads(f.t.Context())
+			payloads := f.unit.History.Payloads(f.t.Context())
 			for _, manifests := range slices.Backward(failed) {
 				payloads = slices.Insert(payloads, 0, driver.PublishedPayload{Digest: document.SHA256Hex([]byte(manifests)), Files: payload(manifests)})
 			}
-			f.unit.Previous.Payloads = func(context.Context) []driver.PublishedPayload { return payloads }
+			drivertest.Wire(&f.unit, drivertest.Stubs{Payloads: func(context.Context) []driver.PublishedPayload { return payloads }})
 		}
 	}
 	passes := func(given func(*fixture), next string) row {
@@ -62,6 +63,6 @@ func TestReadOnlyPlanOfARewrittenJob(t *testing.T) {
 
 // forgetDeployed leaves only the newest payload, as a shallow history does.
 func forgetDeployed(f *fixture) {
-	newest := f.unit.Previous.Payloads(f.t.Context())[:1]
-	f.unit.Previous.Payloads = func(context.Context) []driver.PublishedPayload { return newest }
+	newest := f.unit.History.Payloads(f.t.Context())[:1]
+	drivertest.Wire(&f.unit, drivertest.Stubs{Payloads: func(context.Context) []driver.PublishedPayload { return newest }})
 }

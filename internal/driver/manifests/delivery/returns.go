@@ -55,7 +55,7 @@ func (d *Delivery) idleHeir(ctx context.Context, live *unstructured.Unstructured
 	isDeployed := slices.ContainsFunc(d.peers.deployers.Neighbors(), func(n driver.Neighbor) bool {
 		return n.Name == p.Name && n.State == driver.NeighborDeployed && document.Equal(n.Spec, p.Spec)
 	})
-	isIdle := isDeployed && !p.Waiting && !p.Deleting
+	isIdle := isDeployed && !p.IsWaiting() && !p.Deleting
 	if !isIdle || !d.peers.hasDeliveredHere(p) {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
@@ -20,12 +21,12 @@ func TestAccountOfAFailedRelease(t *testing.T) {
 		return func(f *fixture) {
 			f.Edit("kubectl", web("serviceAccount: shop"))
 			f.unit.Previous.Dirty = dirty
-			f.unit.Previous.Payloads = func(context.Context) (payloads []driver.PublishedPayload) {
+			drivertest.Wire(&f.unit, drivertest.Stubs{Payloads: func(context.Context) (payloads []driver.PublishedPayload) {
 				for _, manifests := range published {
 					payloads = append(payloads, driver.PublishedPayload{Digest: document.SHA256Hex([]byte(manifests)), Files: payload(manifests)})
 				}
 				return payloads
-			}
+			}})
 		}
 	}
 	const removal, update = "-      serviceAccount: shop", "update Deployment web"
@@ -42,7 +43,7 @@ func TestObjectLeavesForAUnitThatDoesNotRun(t *testing.T) {
 	heir := func(state driver.NeighborState) func(*fixture) {
 		return func(f *fixture) {
 			f.peer("db", a, "")
-			f.unit.Neighbors = f.neighbor("db", f.unit.Kind, state, a)
+			drivertest.Wire(&f.unit, drivertest.Stubs{Neighbors: f.neighbor("db", f.unit.Kind, state, a)})
 		}
 	}
 	runRows(t, map[string]row{
@@ -56,12 +57,12 @@ func TestRollbackRestoresAnObjectOfAnIdleUnit(t *testing.T) {
 	const advice, move = "--unit db --reapply", "move ConfigMap a"
 	bad := app + object("v1", "ConfigMap", "a", "data: {x: two, added: two}")
 	hotfix := object("v1", "ConfigMap", "a", "data: {x: hotfix}")
-	idle := func(manifests string, changes ...func(*fixture, *driver.Peer, *driver.Neighbor)) func(*fixture) {
+	idle := func(manifests string, changes ...func(*fixture, *driver.Neighbor, *driver.Neighbor)) func(*fixture) {
 		return func(f *fixture) {
 			f.unit.Mode.RolledBack = true
 			p, neighbors := f.peer("db", manifests, ""), f.neighbor("db", f.unit.Kind, driver.NeighborDeployed, manifests)()
 			p.Location, neighbors[0].Spec = f.ownership.Inventory.Location, p.Spec
-			f.unit.Neighbors = func() []driver.Neighbor { return neighbors }
+			drivertest.Wire(&f.unit, drivertest.Stubs{Neighbors: func() []driver.Neighbor { return neighbors }})
 			for _, change := range changes {
 				change(f, p, &neighbors[0])
 			}
@@ -79,7 +80,7 @@ func TestRollbackRestoresAnObjectOfAnIdleUnit(t *testing.T) {
 			return object("apps/v1", "Deployment", "web", "spec: {replicas: "+replicas+"}, status: {conditions: [{type: Available, status: 'True'}]}")
 		}
 		return row{deployed: app + workload("0"), next: app, plan: "update Deployment web", writes: "patch Deployment web; apply Deployment web", fails: fails,
-			given: idle(workload("1"), func(f *fixture, p *driver.Peer, n *driver.Neighbor) {
+			given: idle(workload("1"), func(f *fixture, p *driver.Neighbor, n *driver.Neighbor) {
 				p.Spec = f.spec(workload("1"), settings)
 				n.Spec = p.Spec
 			})}
@@ -89,12 +90,12 @@ func TestRollbackRestoresAnObjectOfAnIdleUnit(t *testing.T) {
 		"its deployment": {deployed: bad, given: idle(a + changed("b")), next: app, plan: "update ConfigMap a",
 			writes: "patch ConfigMap a; apply ConfigMap a", says: "restored for Unit db", omits: advice},
 		"after a failure between the takeover and the apply": {deployed: bad, next: app, plan: "update ConfigMap a", writes: "apply ConfigMap a",
-			given: idle(a, func(f *fixture, _ *driver.Peer, _ *driver.Neighbor) {
+			given: idle(a, func(f *fixture, _ *driver.Neighbor, _ *driver.Neighbor) {
 				f.interrupt(reconcile, app, "apply ConfigMap shop/a")
 				f.unit.Previous.Dirty = true
 			})},
 		"the other Unit runs next": {deployed: bad, next: app, plan: move, omits: advice, deferred: "a db",
-			given: idle(a, func(_ *fixture, _ *driver.Peer, n *driver.Neighbor) { n.State = driver.NeighborPending })},
+			given: idle(a, func(_ *fixture, _ *driver.Neighbor, n *driver.Neighbor) { n.State = driver.NeighborPending })},
 		"a Secret is redacted": {deployed: app + object("v1", "Secret", "a", "data: {x: YmFkLXNlY3JldA==}"), given: idle(secret("a")), next: app,
 			plan: "update Secret a", writes: "patch Secret a; apply Secret a", omits: "c2VjcmV0LW9uZQ==",
 			then: func(f *fixture) {
@@ -103,19 +104,19 @@ func TestRollbackRestoresAnObjectOfAnIdleUnit(t *testing.T) {
 				}
 			}},
 		"a manual edit is taken back": {deployed: bad, next: app, run: plan, plan: "update ConfigMap a", says: "takes back: .data.x",
-			given: idle(a, func(f *fixture, _ *driver.Peer, _ *driver.Neighbor) { f.Edit("kubectl-edit", hotfix) })},
-		"a conflict is not forced": left(idle(a, func(f *fixture, p *driver.Peer, n *driver.Neighbor) {
+			given: idle(a, func(f *fixture, _ *driver.Neighbor, _ *driver.Neighbor) { f.Edit("kubectl-edit", hotfix) })},
+		"a conflict is not forced": left(idle(a, func(f *fixture, p *driver.Neighbor, n *driver.Neighbor) {
 			f.Apply("other-tool", hotfix)
 			f.settings = "forceConflicts: true"
 			p.Spec = f.spec(a, f.settings)
 			n.Spec = p.Spec
 		})),
-		"the server refuses it": left(idle(a, func(f *fixture, _ *driver.Peer, _ *driver.Neighbor) {
+		"the server refuses it": left(idle(a, func(f *fixture, _ *driver.Neighbor, _ *driver.Neighbor) {
 			f.Fail("try apply ConfigMap shop/a", kubetest.ErrInternal)
 		})),
-		"no rollback":               left(idle(a, func(f *fixture, _ *driver.Peer, _ *driver.Neighbor) { f.unit.Mode.RolledBack = false })),
-		"its cluster is unknown":    left(idle(a, func(_ *fixture, p *driver.Peer, _ *driver.Neighbor) { p.Location = "" })),
-		"its document has changed":  left(idle(a, func(f *fixture, p *driver.Peer, _ *driver.Neighbor) { p.Spec = f.spec(a+team, "") })),
+		"no rollback":               left(idle(a, func(f *fixture, _ *driver.Neighbor, _ *driver.Neighbor) { f.unit.Mode.RolledBack = false })),
+		"its cluster is unknown":    left(idle(a, func(_ *fixture, p *driver.Neighbor, _ *driver.Neighbor) { p.Location = "" })),
+		"its document has changed":  left(idle(a, func(f *fixture, p *driver.Neighbor, _ *driver.Neighbor) { p.Spec = f.spec(a+team, "") })),
 		"it never applies it":       left(idle(configMap("a" + ignored))),
 		"it has the object as hook": hooked,
 		"it waits for its workload": stuck(defaultWait, "Deployment web to be ready"),

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/manifests/unitspec"
@@ -38,11 +39,11 @@ func TestNamesOfRemovedObjectsAreNotRedacted(t *testing.T) {
 		return map[string][]byte{"all.yaml": []byte("apiVersion: v1\n" + object)}
 	}
 	deployed := &unitspec.Applied{Inventory: []manifest.ID{{APIVersion: "v1", Kind: "Service", Name: "deployed"}}}
-	u := driver.Unit{
+	u := drivertest.Unit(driver.Unit{
 		Payload:   files("kind: Secret\nmetadata: {name: declared}\nstringData: {a: declared, b: published, c: deployed, d: password}"),
 		Published: files("kind: Service\nmetadata: {name: published}"),
 		Previous:  driver.Previous{Result: document.From(unitspec.Result{Applied: deployed})},
-	}
+	})
 	mask := driver.NewMasker()
 	if _, err := New(u, Options{Clusters: &cluster.Connector{Mask: mask}}); err != nil {
 		t.Fatal(err)

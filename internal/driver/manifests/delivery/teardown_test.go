@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/kubetest"
 )
 
@@ -32,9 +33,9 @@ func TestTeardown(t *testing.T) {
 		"a blocked plan":  {deployed: a, plan: "destroy ConfigMap a", fails: "blocked", given: func(f *fixture) { f.refusal = errors.New("blocked") }},
 		"another cluster": {deployed: a, fails: "different cluster", given: func(f *fixture) { f.ownership.Inventory.Location = "x@y" }},
 		"no access":       {deployed: a, fails: "connect to the cluster", given: func(f *fixture) { f.Fail("get", kubetest.ErrInternal) }},
-		"a Unit waits":    {deployed: a, fails: "until Unit db is rendered", given: func(f *fixture) { f.peer("db", "", "").Waiting = true }},
+		"a Unit waits":    {deployed: a, fails: "until Unit db is rendered", given: func(f *fixture) { f.peer("db", "", "").State = driver.NeighborWaiting }},
 		"a Unit waits, and nothing is deleted": {deployed: configMap("a" + kept), plan: "forget ConfigMap a",
-			given: func(f *fixture) { f.peer("db", "", "").Waiting = true }},
+			given: func(f *fixture) { f.peer("db", "", "").State = driver.NeighborWaiting }},
 		"an unrecorded object of a failed run": {next: a, plan: "destroy ConfigMap a", writes: "delete ConfigMap a", given: func(f *fixture) { f.Apply(manager, a) }},
 		"an object that only its UID identifies": {deployed: a, plan: "destroy ConfigMap a", writes: "delete ConfigMap a",
 			given: func(f *fixture) { f.Edit("kubectl-edit", changed("a")) }},
@@ -42,7 +43,9 @@ func TestTeardown(t *testing.T) {
 		"protected only by its manifest":  {deployed: a, next: configMap("a" + kept), plan: "forget ConfigMap a", says: "it is protected by"},
 		"ignored only by its manifest":    {deployed: a, next: configMap("a" + ignored), plan: "forget ConfigMap a", says: "ssa: Ignore"},
 		"the successor declares it": {deployed: a, plan: "move ConfigMap a", says: "the new HelmRelease Unit app declares it",
-			given: func(f *fixture) { f.unit.Unpublished = f.neighbor("app", "HelmRelease", driver.NeighborUnpublished, a) }},
+			given: func(f *fixture) {
+				drivertest.Wire(&f.unit, drivertest.Stubs{Unpublished: f.neighbor("app", "HelmRelease", driver.NeighborUnpublished, a)})
+			}},
 		"custom resources first, and definitions last": {deployed: a + things + thing("t"), plan: "destroy Thing t; destroy ConfigMap a; destroy " + crd,
 			writes: "delete Thing t; delete ConfigMap a; delete " + crd},
 		"a finalizer that does not finish": {deployed: team + configMap("a, namespace: team, finalizers: [x]"),

@@ -22,12 +22,12 @@ func (d *Delivery) versions() managed.History {
 
 func (d *Delivery) readVersions(ctx context.Context) map[manifest.Key][]managed.Version {
 	changesNothing := d.history.digest == d.spec.Materialization.Digest && !d.unit.Mode.Approximate && !d.unit.Previous.Dirty
-	if changesNothing || d.unit.Previous.Payloads == nil {
+	if changesNothing {
 		return nil
 	}
 	namespace := cmp.Or(d.spec.Delivery.Namespace, d.cluster.Namespace)
 	all := map[manifest.Key][]managed.Version{}
-	payloads := d.unit.Previous.Payloads(ctx)
+	payloads := d.unit.History.Payloads(ctx)
 	attempts := d.countAttempts(payloads)
 	for i, payload := range payloads {
 		objects, _ := manifest.Read(payload.Files) // an unreadable payload was never applied
@@ -58,10 +58,7 @@ func (d *Delivery) countAttempts(payloads []driver.PublishedPayload) int {
 
 // deployedObjects returns the objects and hooks of the last complete delivery, or none if its payload is unavailable. It may fetch.
 func (d *Delivery) deployedObjects(ctx context.Context) manifest.Objects {
-	if d.unit.Previous.Payloads == nil {
-		return nil
-	}
-	for _, payload := range d.unit.Previous.Payloads(ctx) {
+	for _, payload := range d.unit.History.Payloads(ctx) {
 		if payload.Digest == d.history.digest {
 			objects, _ := manifest.Read(payload.Files) // it was read when it was applied
 			return objects

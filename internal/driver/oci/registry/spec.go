@@ -33,10 +33,7 @@ func InputTag(ctx context.Context, u driver.Unit, source resource.Source) (strin
 		return "", driver.Invalid("/source/inputHash", fmt.Sprintf("%q is not a sha256 digest", source.InputHash), "apply the Unit again")
 	}
 	tag := HashTag(source)
-	if u.Checkout.ExternalInputs == nil {
-		return tag, nil
-	}
-	external, err := u.Checkout.ExternalInputs(ctx)
+	external, err := u.Source.ExternalInputs(ctx)
 	if err != nil {
 		return "", &driver.Error{Op: "read the external inputs", Err: err}
 	}

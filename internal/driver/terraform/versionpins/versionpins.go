@@ -18,7 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/tgrun"
 )
 
-// An Installer installs the versions of driver.Unit.Pins for one session, and then checks what init has made of them.
+// An Installer installs the versions of driver.VersionKeeper.Pins for one session, and then checks what init has made of them.
 type Installer struct {
 	pins driver.Pins
 

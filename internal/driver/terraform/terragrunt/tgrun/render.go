@@ -27,12 +27,12 @@ type Config struct {
 // an error, for example because they lack a new key, it uses the planned ones.
 func (u *Unit) Render(ctx context.Context, planned Planned) (Config, error) {
 	c, err := u.renderStoredOrPlanned(ctx, planned)
-	if err != nil || !u.sortReads() {
+	if err != nil || !u.options.Reads.SortReads() {
 		return c, err
 	}
 	// The copy of a dependency's source has hidden the files that the evaluation reads, for example in run_cmd. Terragrunt makes that copy
 	// only once, so a second evaluation shows them.
-	defer u.sortReads()
+	defer u.options.Reads.SortReads()
 	return u.renderStoredOrPlanned(ctx, planned)
 }
 

@@ -58,7 +58,7 @@ func TestStackNeedsARecentTerragrunt(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		u, err := Open(Options{Program: program, Checkout: driver.Checkout{Dir: checkout},
+		u, err := Open(Options{Program: program, Checkout: driver.Checkout{Dir: checkout}, Reads: driver.NoSource,
 			TempDir: t.TempDir(), Env: env, Log: io.Discard, Tool: unusedTool{}})
 		if err != nil {
 			t.Fatal(err)

@@ -1,4 +1,4 @@
-package runner
+package versions
 
 import (
 	"cmp"
@@ -30,20 +30,20 @@ func (u *promotedUnit) counterpartAt(ctx context.Context, from resource.Promotio
 	if from.ObservedRevision == "" {
 		return nil, nil
 	}
-	e, ours := u.session.executor, u.task.Unit
-	documents, err := e.store.SourceSnapshot(ctx, from.DesiredRevision)
+	store, ours := u.Environments.Store, u.Unit
+	documents, err := store.SourceSnapshot(ctx, from.DesiredRevision)
 	if err != nil {
 		return nil, err
 	}
-	receipts, err := e.store.SourceSnapshot(ctx, from.ObservedRevision)
+	receipts, err := store.SourceSnapshot(ctx, from.ObservedRevision)
 	if err != nil {
 		return nil, err
 	}
-	state, err := observed.Load(observed.PlaneOf(from.DesiredRef, documents), observed.PlaneOf(from.ObservedRef, receipts), u.task.view.Cache)
+	state, err := observed.Load(observed.PlaneOf(from.DesiredRef, documents), observed.PlaneOf(from.ObservedRef, receipts), u.View.Cache)
 	if err != nil {
 		return nil, err
 	}
-	theirs := e.NewCounterpartFinder(ctx, from.SpecificationRevision).Counterpart(state, ours.CounterpartKey())
+	theirs := u.NewCounterpartFinder(ctx, from.SpecificationRevision).Counterpart(state, ours.CounterpartKey())
 	if theirs == nil || theirs.Kind != ours.Kind || theirs.Source() == nil {
 		return nil, nil
 	}
@@ -54,7 +54,7 @@ func (u *promotedUnit) counterpartAt(ctx context.Context, from resource.Promotio
 // presentCounterpart returns the counterpart at the heads of the source environment's branches, or nil.
 func (u *promotedUnit) presentCounterpart(ctx context.Context) (*counterpart, error) {
 	now := u.last.Promotion
-	heads, err := u.session.executor.Environments.Heads(ctx, now.DesiredRef, now.ObservedRef)
+	heads, err := u.Environments.Heads(ctx, now.DesiredRef, now.ObservedRef)
 	if heads[now.DesiredRef] == nil || heads[now.ObservedRef] == nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (u *promotedUnit) presentCounterpart(ctx context.Context) (*counterpart, er
 	return u.counterpartAt(ctx, now)
 }
 
-// sharesFilesOf reports whether the files that both Units read are the same at a commit as in the task. A lost commit has other files.
+// sharesFilesOf reports whether the files that both Units read are the same at a commit as in this run. A lost commit has other files.
 func (u *promotedUnit) sharesFilesOf(ctx context.Context, theirs *counterpart, revision string) (bool, error) {
 	differing, err := u.comparer.NotRun(ctx, u.files, u.files.Source.Revision, theirs.files.At(revision))
 	return err == nil && len(differing) == 0, gitstate.UnlessLost(ctx, err)
@@ -71,11 +71,11 @@ func (u *promotedUnit) sharesFilesOf(ctx context.Context, theirs *counterpart, r
 // maxSearchedCommits limits the commits of the source environment that are searched for a run.
 const maxSearchedCommits = 5000
 
-// runOfFiles returns the counterpart's newest run of the files that it shares with the task, or nil. With whole, its other files must also
-// be those of the task's commit.
+// runOfFiles returns the counterpart's newest run of the files that it shares with this run, or nil. With whole, its other files must also
+// be those of this run's commit.
 func (u *promotedUnit) runOfFiles(ctx context.Context, theirs *counterpart, whole bool) (found *recordedRun, _ error) {
 	commits, rejected := 0, ""
-	err := u.session.executor.store.History.Walk(ctx, theirs.observed.Revision(), func(at *gitstate.Snapshot) (more bool, _ error) {
+	err := u.Environments.Store.History.Walk(ctx, theirs.observed.Revision(), func(at *gitstate.Snapshot) (more bool, _ error) {
 		commits++
 		receipt := receiptBlobAt(at, theirs.name)
 		if receipt != "" && receipt == rejected {
@@ -108,7 +108,7 @@ func (u *promotedUnit) neverRunBy(ctx context.Context, theirs *counterpart, last
 		return found
 	}
 	commits, seen := 0, ""
-	err := u.session.executor.store.History.Walk(ctx, last.commit.Revision(), func(at *gitstate.Snapshot) (more bool, _ error) {
+	err := u.Environments.Store.History.Walk(ctx, last.Commit.Revision(), func(at *gitstate.Snapshot) (more bool, _ error) {
 		commits++
 		if blobs := receiptBlobAt(at, theirs.name) + at.BlobID(records.DeploymentPath(theirs.name)); blobs != seen {
 			run, err := runAt(at, theirs.name)

@@ -1,4 +1,4 @@
-package runner
+package versions
 
 import (
 	"cmp"
@@ -6,18 +6,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/records"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/previous"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// resolvedField is the field of a Receipt's status.controller that holds its receiptVersions.
+// resolvedField is the field of a Receipt's status.controller that holds its Resolved.
 const resolvedField = "resolved"
 
-// receiptVersions are the versions of the run that has written a Receipt (docs/spec/units.md). A later run that keeps the Receipt may have
+// Resolved has the versions of the run that has written a Receipt (docs/spec/units.md). A later run that keeps the Receipt may have
 // had others, which only the deployment record knows.
-type receiptVersions struct {
+type Resolved struct {
 	// Tool is the name and the version of the program, as in "tofu 1.13.10".
 	Tool      string            `json:"tool,omitzero"`
 	Providers map[string]string `json:"providers,omitzero"`
@@ -27,8 +26,9 @@ type receiptVersions struct {
 	ComputedSources bool `json:"computedSources,omitzero"`
 }
 
-func newReceiptVersions(tool string, v records.Versions) receiptVersions {
-	r := receiptVersions{Tool: tool, Providers: v.Providers}
+// NewResolved returns the versions for the Receipt of a run.
+func NewResolved(tool string, v records.Versions) Resolved {
+	r := Resolved{Tool: tool, Providers: v.Providers}
 	for path, m := range v.Modules {
 		r.Modules = withEntry(r.Modules, path, m.Version)
 		if m.Commit != "" {
@@ -47,43 +47,38 @@ func withEntry[V any](m map[string]V, key string, value V) map[string]V {
 	return m
 }
 
-// resolvedIn returns the versions that a Receipt records.
-func resolvedIn(r *resource.Receipt) receiptVersions {
-	return document.As[receiptVersions](r.Controller.Get(resolvedField))
+// ResolvedIn returns the versions that a Receipt records.
+func ResolvedIn(r *resource.Receipt) Resolved {
+	return document.As[Resolved](r.Controller.Get(resolvedField))
 }
 
-func (r receiptVersions) hasDependencies() bool { return len(r.Providers)+len(r.Modules) > 0 }
+func (r Resolved) hasDependencies() bool { return len(r.Providers)+len(r.Modules) > 0 }
 
-// A recordedRun is a successful run of a Unit.
-type recordedRun struct {
-	// commit is that of the observed branch at which runAt has read it.
-	commit  *gitstate.Snapshot
-	receipt *resource.Receipt
-	// recorded are the versions in its deployment record. Older releases wrote none.
-	recorded records.Versions
+// AddTo returns a Receipt's status.controller with the versions, if there are any.
+func (r Resolved) AddTo(controller *document.Node) *document.Node {
+	if !r.hasDependencies() && r.Tool == "" {
+		return controller
+	}
+	return controller.With(resolvedField, document.From(r))
 }
 
-// runAt returns a Unit's last run at a commit of an observed branch, or nil.
+// A recordedRun is a successful run whose versions are read.
+type recordedRun previous.Run
+
+// runAt is previous.RunAt.
 func runAt(commit *gitstate.Snapshot, name string) (*recordedRun, error) {
-	receipt, err := environment.ReceiptIn(commit, name)
-	if receipt == nil {
-		return nil, err
-	}
-	record, err := observed.ReadDeployment(commit, name, observed.AnyUID)
-	if err != nil {
-		return nil, err
-	}
-	return &recordedRun{commit: commit, receipt: receipt, recorded: record.Versions}, nil
+	run, err := previous.RunAt(commit, name)
+	return (*recordedRun)(run), err
 }
 
 // sourceRevision returns the commit of the files that the run had.
 func (r recordedRun) sourceRevision() string {
-	return r.receipt.Result.Path("applied", "sourceRevision").Str()
+	return r.Receipt.Result.Path("applied", "sourceRevision").Str()
 }
 
 // hasSameCalls reports whether a later run of the same root must have the same calls of modules, given the specs of both runs.
 func (r recordedRun) hasSameCalls(spec, later *document.Node) bool {
-	resolved := resolvedIn(r.receipt)
+	resolved := ResolvedIn(r.Receipt)
 	// Terragrunt may take the source of the root module from an environment variable.
 	mayReadVariable := resolved.Modules[driver.RootModule] != "" && !document.Equal(spec.Get("env"), later.Get("env"))
 	return !resolved.ComputedSources && !mayReadVariable
@@ -102,10 +97,10 @@ func (r recordedRun) hadModule(path string, m records.ModuleVersion) bool {
 // versions returns those of the deployment record, or else those of the Receipt. A Receipt does not say which call a module is for, so its
 // modules count only if sameCalls promises that the next run has the same ones.
 func (r recordedRun) versions(sameCalls bool) records.Versions {
-	if !r.recorded.Empty() {
-		return r.recorded
+	if !r.Recorded.Empty() {
+		return r.Recorded
 	}
-	resolved := resolvedIn(r.receipt)
+	resolved := ResolvedIn(r.Receipt)
 	v := records.Versions{Providers: resolved.Providers}
 	if !sameCalls {
 		return v

@@ -1,4 +1,4 @@
-package runner
+package neighbors
 
 import (
 	"cmp"
@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -30,8 +29,8 @@ type UnpublishedDocuments struct {
 	Defines func(unit string) bool
 }
 
-// draft approximates the desired Unit of one of the documents, and returns the JSON Pointers of its guessed values. current may be nil.
-func (u UnpublishedDocuments) draft(d *desired.Declaration, current *observed.Unit) (_ *observed.Unit, guessed []string) {
+// Draft approximates the desired Unit of one of the documents, and returns the JSON Pointers of its guessed values. current may be nil.
+func (u UnpublishedDocuments) Draft(d *desired.Declaration, current *observed.Unit) (_ *observed.Unit, guessed []string) {
 	spec := d.Unit.Spec
 	_ = expression.Walk("", d.Unit.Spec, func(ref *expression.Reference) error { // validation reports invalid references
 		if value, err := u.Values.At(ref.Pointer); ref.Kind == expression.FromEnvironment && err == nil {
@@ -42,33 +41,19 @@ func (u UnpublishedDocuments) draft(d *desired.Declaration, current *observed.Un
 	return draft(d.Name(), d.Kind(), spec, current, cmp.Or(d.SourceRevision(), u.Commit))
 }
 
-// Unpublished returns the drafts of the UnpublishedDocuments of a source commit, or none if that is "".
-func (r *Renderer) Unpublished(ctx context.Context, view *environment.View, commit string) (drafts []*observed.Unit) {
-	if r.executor.Unpublished == nil || commit == "" {
+// findInGit implements driver.Neighborhood.Unpublished.
+func (f finder) findInGit(ctx context.Context) (all []driver.Neighbor) {
+	commit := f.documentsCommit(ctx)
+	if f.findUnpublished == nil || commit == "" {
 		return nil
 	}
-	found := r.executor.Unpublished(ctx, view, commit)
+	found := f.findUnpublished(ctx, f.View, commit)
 	for _, d := range found.Units {
-		u, _ := found.draft(d, view.State.Unit(d.Name()))
-		drafts = append(drafts, u)
-	}
-	return drafts
-}
-
-// unpublished implements driver.Unit.Unpublished.
-func (a neighbors) unpublished(ctx context.Context) (all []driver.Neighbor) {
-	e := a.session.executor
-	commit := a.documentsCommit(ctx)
-	if e.Unpublished == nil || commit == "" {
-		return nil
-	}
-	found := e.Unpublished(ctx, &a.task.view, commit)
-	for _, d := range found.Units {
-		adopter, ok := e.Drivers[d.Kind()].(driver.Adopter)
-		if !ok || !a.counts(d, found) {
+		_, ok := f.drivers[d.Kind()].(driver.Adopter)
+		if !ok || !f.counts(d, found) {
 			continue
 		}
-		if n := a.fromDocument(adopter, d, found); !a.isListed(n) {
+		if n := f.fromDocument(d, found); !f.isListed(n) {
 			all = append(all, n)
 		}
 	}
@@ -81,29 +66,29 @@ func (a neighbors) unpublished(ctx context.Context) (all []driver.Neighbor) {
 
 // documentsCommit returns the source commit whose documents count, or "". That is the commit of the run's documents. A run without
 // documents takes the head of the source branch, unless the Unit deploys files that this branch does not have yet.
-func (a neighbors) documentsCommit(ctx context.Context) string {
-	if a.task.DocumentsRevision != "" {
-		return a.task.DocumentsRevision
+func (f finder) documentsCommit(ctx context.Context) string {
+	if f.DocumentsRevision != "" {
+		return f.DocumentsRevision
 	}
-	policy, err := a.task.view.Rules.Policy()
-	if err != nil { // no Session is opened then
+	policy, err := f.View.Rules.Policy()
+	if err != nil { // no session is opened then
 		return ""
 	}
-	u, head := a.task.Unit, policy.BranchHead
-	hasOwnCommit := u.Source() != nil && u.Metadata.Deletion == nil && a.task.view.State.Roots.SourceRepository(u) == "."
+	u, head := f.Unit, policy.BranchHead
+	hasOwnCommit := u.Source() != nil && u.Metadata.Deletion == nil && f.View.State.Roots.SourceRepository(u) == "."
 	if !hasOwnCommit {
 		return head
 	}
-	code, _ := a.session.executor.store.History.BeforePicks(ctx, u.SourceRevision()) // after an error, it is the commit that was reached
-	if merged, err := a.session.executor.store.History.IsAncestor(ctx, code, head); err == nil && merged {
+	code, _ := f.Environments.Store.History.BeforePicks(ctx, u.SourceRevision()) // after an error, it is the commit that was reached
+	if merged, err := f.Environments.Store.History.IsAncestor(ctx, code, head); err == nil && merged {
 		return head
 	}
 	return u.SourceRevision()
 }
 
-// counts reports whether an unpublished document may take over objects of the task's Unit.
-func (a neighbors) counts(d *desired.Declaration, found UnpublishedDocuments) bool {
-	state, self, name := a.task.view.State, a.task.Unit, d.Name()
+// counts reports whether an unpublished document may take over objects of the run's Unit.
+func (f finder) counts(d *desired.Declaration, found UnpublishedDocuments) bool {
+	state, self, name := f.View.State, f.Unit, d.Name()
 	current := state.Unit(name)
 	switch {
 	case current != nil && current.Metadata.Deletion != nil:
@@ -112,30 +97,30 @@ func (a neighbors) counts(d *desired.Declaration, found UnpublishedDocuments) bo
 		return false
 	case current == nil && self.Metadata.Deletion != nil && found.Defines(self.Name):
 		// An operator or a rollback deletes Units although they have documents. Those that went first need nothing any more.
-		return !a.wasDeleted(d)
+		return !f.wasDeleted(d)
 	}
 	return true
 }
 
 // isListed reports whether list has the same document, as it usually has for a Unit that waits.
-func (a neighbors) isListed(n driver.Neighbor) bool {
-	return a.task.view.State.Blocks[n.Name] != "" && a.isNext(n.Name, n.Spec)
+func (f finder) isListed(n driver.Neighbor) bool {
+	return f.View.State.Blocks[n.Name] != "" && f.isNext(n.Name, n.Spec)
 }
 
 // wasDeleted reports whether a Unit that the view lacks has been deleted. In a plan, that includes the earlier steps of the plan.
-func (a neighbors) wasDeleted(d *desired.Declaration) bool {
-	if published := a.task.preview().Published; published != nil && published.Unit(d.Name()) != nil {
+func (f finder) wasDeleted(d *desired.Declaration) bool {
+	if published := f.Published; published != nil && published.Unit(d.Name()) != nil {
 		return true
 	}
-	return len(a.task.view.State.Desired.FinalizedUIDs(d.Kind(), d.Name())) > 0
+	return len(f.View.State.Desired.FinalizedUIDs(d.Kind(), d.Name())) > 0
 }
 
 // fromDocument returns the Neighbor for an unpublished document.
-func (a neighbors) fromDocument(adopter driver.Adopter, d *desired.Declaration, found UnpublishedDocuments) driver.Neighbor {
-	current := a.task.view.State.Unit(d.Name())
-	u, guessed := found.draft(d, current)
-	n := a.neighbor(adopter, neighborDocument{Unit: u, state: driver.NeighborUnpublished, guessed: guessed})
-	if err := a.checkTrusted(u, current); err != nil {
+func (f finder) fromDocument(d *desired.Declaration, found UnpublishedDocuments) driver.Neighbor {
+	current := f.View.State.Unit(d.Name())
+	u, guessed := found.Draft(d, current)
+	n := f.neighbor(Document{Unit: u, State: driver.NeighborUnpublished, Guessed: guessed})
+	if err := f.checkTrusted(u, current); err != nil {
 		n.Declares = failing(err)
 	}
 	return n
@@ -143,10 +128,10 @@ func (a neighbors) fromDocument(adopter driver.Adopter, d *desired.Declaration, 
 
 // checkTrusted refuses to ask for the objects of an unpublished document if that would start a program, or send credentials to a server,
 // that only this document names. No gate, promotion or approver has admitted it yet. current is its desired Unit, or nil.
-func (a neighbors) checkTrusted(u, current *observed.Unit) error {
-	own, ofTask, ofCurrent := a.login(u), a.login(a.task.Unit), a.login(current)
+func (f finder) checkTrusted(u, current *observed.Unit) error {
+	own, ofSelf, ofCurrent := f.login(u), f.login(f.Unit), f.login(current)
 	for name, setting := range own {
-		if !setting.IsNull() && !document.Equal(setting, ofTask[name]) && !document.Equal(setting, ofCurrent[name]) {
+		if !setting.IsNull() && !document.Equal(setting, ofSelf[name]) && !document.Equal(setting, ofCurrent[name]) {
 			return errors.New("its new login is not used before its change is deployed")
 		}
 	}
@@ -154,12 +139,12 @@ func (a neighbors) checkTrusted(u, current *observed.Unit) error {
 }
 
 // login returns the settings that decide which programs a Unit starts, and where its credentials go. u may be nil.
-func (a neighbors) login(u *observed.Unit) map[string]*document.Node {
+func (f finder) login(u *observed.Unit) map[string]*document.Node {
 	if u == nil {
 		return nil
 	}
 	settings := map[string]*document.Node{"env": u.Spec.Get("env"), "secretEnv": u.Spec.Get("secretEnv")}
-	if adopter, ok := a.session.executor.Drivers[u.Kind].(driver.Adopter); ok {
+	if adopter, ok := f.drivers[u.Kind].(driver.Adopter); ok {
 		settings["driver"] = adopter.Login(u.Spec)
 	}
 	return settings

@@ -1,4 +1,4 @@
-package runner
+package versions
 
 import (
 	"context"
@@ -17,11 +17,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promotionrecord"
 )
 
-// A promotedUnit is the Unit of a task in an environment that another one is promoted to. It finds the versions that the source
+// A promotedUnit is the Unit of a run in an environment that another one is promoted to. It finds the versions that the source
 // environment has tested.
 type promotedUnit struct {
-	session *Session
-	task    Task
+	Chooser
 	// last is the Unit's last promotion. Only a proven one has a Revision.
 	last promotionrecord.Unit
 	// isProven is set if the environment records the promotion of each Unit, and isPatch if that says that it was a hotfix or a setting.
@@ -30,31 +29,31 @@ type promotedUnit struct {
 	comparer          *unitinputs.Comparer
 }
 
-// promotedUnitOf returns nil if the environment has had no promotion from a source that it still allows.
-func (w *Session) promotedUnitOf(t Task) (*promotedUnit, error) {
-	newest, err := t.view.Origins().LastPromotion()
+// asPromoted returns nil if the environment has had no promotion from a source that it still allows.
+func (c Chooser) asPromoted() (*promotedUnit, error) {
+	newest, err := c.View.Origins().LastPromotion()
 	if newest == nil {
 		return nil, err
 	}
-	record, err := t.view.Origins().ProvenPromotions()
+	record, err := c.View.Origins().ProvenPromotions()
 	if err != nil {
 		return nil, err
 	}
-	u := &promotedUnit{session: w, task: t, last: record.Unit(t.Unit.Name), files: unitinputs.OfDesired(w.scope.Environment, t.Unit.Unit),
-		comparer: w.executor.NewComparer()}
+	u := &promotedUnit{Chooser: c, last: record.Unit(c.Unit.Name), files: unitinputs.OfDesired(c.View.Environment, c.Unit.Unit),
+		comparer: c.NewComparer()}
 	if u.isProven = u.last.Promotion.Environment != ""; u.isProven {
 		newestIsPatch := record.Selection.Hotfix || record.Selection.Setting
 		u.isPatch = u.last.Unproven != "" || (newestIsPatch && u.last.Promotion == *newest)
 	} else {
 		u.last.Promotion = *newest
 	}
-	if !slices.Contains(t.view.Rules.AllowedSources(), u.last.Promotion.Environment) {
+	if !slices.Contains(c.View.Rules.AllowedSources(), u.last.Promotion.Environment) {
 		return nil, nil
 	}
 	return u, nil
 }
 
-// A releaseKind says what a task brings to a promoted Unit.
+// A releaseKind says what a run brings to a promoted Unit.
 type releaseKind int
 
 const (
@@ -66,30 +65,29 @@ const (
 	promotedValues
 )
 
-// release compares the task with the Unit's last deployment.
+// release compares the run with the Unit's last deployment.
 func (u *promotedUnit) release(ctx context.Context) (releaseKind, error) {
-	t := u.task
-	if t.receipt == nil {
+	if u.Receipt == nil {
 		return newCode, nil
 	}
-	if t.action == report.Verify || t.receipt.UnitBlob == t.Unit.Blob {
+	if u.Action == report.Verify || u.Receipt.UnitBlob == u.Unit.Blob {
 		return noRelease, nil
 	}
-	deployed := u.session.previousUnit(ctx, t)
+	deployed := u.DeployedUnit(ctx)
 	if deployed == nil || deployed.Source() == nil {
 		return newCode, nil
 	}
 	if changed, err := u.getsCode(ctx, deployed.SourceRevision()); changed || err != nil {
 		return newCode, err
 	}
-	if u.isPatch || !t.recordsVersions() || t.followsOnlyProducers(deployed) {
+	if u.isPatch || !u.recordsVersions() || u.followsOnlyProducers(deployed) {
 		return noRelease, nil
 	}
 	if repeats, err := u.repeatsSourceState(ctx); repeats || err != nil {
 		return noRelease, err
 	}
-	policy, err := t.view.Rules.Policy()
-	if continuesPromotion := policy.ByPromotion() && t.DocumentsRevision == ""; continuesPromotion || err != nil {
+	policy, err := u.View.Rules.Policy()
+	if continuesPromotion := policy.ByPromotion() && u.DocumentsRevision == ""; continuesPromotion || err != nil {
 		return promotedValues, err
 	}
 	if promoted, err := u.hasPromotedDocument(ctx); !promoted {
@@ -98,10 +96,10 @@ func (u *promotedUnit) release(ctx context.Context) (releaseKind, error) {
 	return promotedValues, nil
 }
 
-// followsOnlyProducers reports whether the task's document differs from an earlier one only in what it has read from producers.
-func (t Task) followsOnlyProducers(earlier *resource.Unit) bool {
-	promotedAgain := len(earlier.ResolvedInputs().Promotions().ChangedIn(t.Unit.ResolvedInputs().Promotions())) > 0
-	return !promotedAgain && t.view.Origins().Recorded(t.Unit).EqualExcept(earlier.Spec, t.Unit.Spec, (*expression.Reference).ReadsProducer)
+// followsOnlyProducers reports whether the run's document differs from an earlier one only in what it has read from producers.
+func (c Chooser) followsOnlyProducers(earlier *resource.Unit) bool {
+	promotedAgain := len(earlier.ResolvedInputs().Promotions().ChangedIn(c.Unit.ResolvedInputs().Promotions())) > 0
+	return !promotedAgain && c.View.Origins().Recorded(c.Unit).EqualExcept(earlier.Spec, c.Unit.Spec, (*expression.Reference).ReadsProducer)
 }
 
 // getsCode reports whether the Unit's files have changed since a commit. In a directory that the counterpart deploys too, the files that
@@ -124,7 +122,7 @@ func (u *promotedUnit) repeatsSourceState(ctx context.Context) (bool, error) {
 	if u.isProven {
 		return false, nil
 	}
-	deployed, err := u.session.executor.store.SourceSnapshot(ctx, u.task.receipt.DesiredRevision)
+	deployed, err := u.Environments.Store.SourceSnapshot(ctx, u.Receipt.DesiredRevision)
 	if err != nil {
 		return false, err
 	}
@@ -132,25 +130,25 @@ func (u *promotedUnit) repeatsSourceState(ctx context.Context) (bool, error) {
 	return earlier != nil && earlier.ObservedRevision == u.last.Promotion.ObservedRevision, err
 }
 
-// hasPromotedDocument reports whether the task's document comes from the last promotion. An environment may also deploy the documents of
+// hasPromotedDocument reports whether the run's document comes from the last promotion. An environment may also deploy the documents of
 // other commits between its promotions.
 func (u *promotedUnit) hasPromotedDocument(ctx context.Context) (bool, error) {
-	t, history := u.task, u.session.executor.store.History
-	if t.DocumentsRevision == u.last.Promotion.SpecificationRevision {
+	history := u.Environments.Store.History
+	if u.DocumentsRevision == u.last.Promotion.SpecificationRevision {
 		return true, nil
 	}
-	commit, err := publish.CommitOf(ctx, history, t.revision(), t.Unit.Path, t.Unit.Blob)
+	commit, err := publish.CommitOf(ctx, history, u.View.Desired.Revision(), u.Unit.Path, u.Unit.Blob)
 	if commit == nil || len(commit.Parents()) == 0 {
 		return commit != nil, err
 	}
-	parent, err := history.Reader(ctx, t.revision())(commit.Parents()[0])
+	parent, err := history.Reader(ctx, u.View.Desired.Revision())(commit.Parents()[0])
 	if err != nil {
 		return false, err
 	}
-	return origin.RecordsAt(commit).Promotes(parent, t.Unit.Name), nil
+	return origin.RecordsAt(commit).Promotes(parent, u.Unit.Name), nil
 }
 
-// isPromotion reports whether the task's release comes from the last promotion.
+// isPromotion reports whether the run's release comes from the last promotion.
 func (u *promotedUnit) isPromotion(ctx context.Context, kind releaseKind) (bool, error) {
 	revision := u.files.Source.Revision
 	if kind == promotedValues || revision == u.last.Revision || revision == u.last.Promotion.SpecificationRevision {
@@ -159,7 +157,7 @@ func (u *promotedUnit) isPromotion(ctx context.Context, kind releaseKind) (bool,
 	return u.hasPromotedDocument(ctx)
 }
 
-// testedPins returns the versions of the counterpart's newest run of the task's files. A promotion looks first in the state that it has
+// testedPins returns the versions of the counterpart's newest run of the Unit's files. A promotion looks first in the state that it has
 // read, so that it deploys what its plan has shown.
 func (u *promotedUnit) testedPins(ctx context.Context, kind releaseKind) (pinChoice, error) {
 	isPromotion, err := u.isPromotion(ctx, kind)
@@ -178,7 +176,7 @@ func (u *promotedUnit) testedPins(ctx context.Context, kind releaseKind) (pinCho
 	}
 	if patches := isPromotion && u.isPatch; run == nil && !patches {
 		// The source will first deploy the commit of a pull request, and then take the newest versions.
-		checksCommit := u.task.action == report.Plan && u.task.Shown == nil && !isPromotion
+		checksCommit := u.Action == report.Plan && !u.Asks && !isPromotion
 		if theirs, err = u.presentCounterpart(ctx); theirs != nil {
 			run, err = u.runOfFiles(ctx, theirs, checksCommit)
 		}
@@ -189,7 +187,7 @@ func (u *promotedUnit) testedPins(ctx context.Context, kind releaseKind) (pinCho
 	case run == nil:
 		return u.untestedPins(ctx)
 	}
-	choice := u.choiceOf(run.versions(theirs.sameDir && run.hasSameCalls(theirs.files.Spec, u.task.Unit.Spec)))
+	choice := u.choiceOf(run.versions(theirs.sameDir && run.hasSameCalls(theirs.files.Spec, u.Unit.Spec)))
 	if isPromotion {
 		if choice.Floor, err = u.neverRunBy(ctx, theirs, *run, choice.Floor); gitstate.UnlessLost(ctx, err) != nil {
 			return pinChoice{}, err
@@ -204,26 +202,26 @@ func (u *promotedUnit) testedPins(ctx context.Context, kind releaseKind) (pinCho
 // untestedPins returns the versions for a promotion of files that the counterpart has not run. That is a hotfix, which keeps the Unit's
 // own, unless the policy lets a promotion take the head of the source branch.
 func (u *promotedUnit) untestedPins(ctx context.Context) (pinChoice, error) {
-	rules := u.task.view.Rules
+	rules := u.View.Rules
 	policy, err := rules.Policy()
 	if err != nil || policy.Promote != resource.PromoteHead || rules.MainlineHead() == "" {
-		return u.task.ownPins(), err
+		return u.ownPins(), err
 	}
-	if merged, err := u.session.executor.store.History.IsAncestor(ctx, u.files.Source.Revision, rules.MainlineHead()); merged || err != nil {
+	if merged, err := u.Environments.Store.History.IsAncestor(ctx, u.files.Source.Revision, rules.MainlineHead()); merged || err != nil {
 		return pinChoice{}, err
 	}
-	return u.task.ownPins(), nil
+	return u.ownPins(), nil
 }
 
-// keptPins returns the Unit's own versions for a task that releases nothing. If its record has none, those of its Receipt count, unless a
+// keptPins returns the Unit's own versions for a run that releases nothing. If its record has none, those of its Receipt count, unless a
 // rerun or a failed change may have installed others since.
 func (u *promotedUnit) keptPins(ctx context.Context) (pinChoice, error) {
-	t, own := u.task, u.task.ownPins()
-	if !own.Empty() || t.receipt.LastSuccess() != t.receipt.Run() || t.unfinishedChange().UnitBlob != "" {
+	own := u.ownPins()
+	if !own.Empty() || u.Receipt.LastSuccess() != u.Receipt.Run() || u.unfinishedChange().UnitBlob != "" {
 		return own, nil
 	}
-	run, deployed := recordedRun{receipt: t.receipt.Receipt}, u.session.previousUnit(ctx, t)
-	if deployed == nil || deployed.Source() == nil || !resolvedIn(run.receipt).hasDependencies() {
+	run, deployed := recordedRun{Receipt: u.Receipt.Receipt}, u.DeployedUnit(ctx)
+	if deployed == nil || deployed.Source() == nil || !ResolvedIn(run.Receipt).hasDependencies() {
 		return own, nil
 	}
 	sameCode := u.comparer.Same(ctx, u.files, deployed.SourceRevision(), u.files.Source.Revision)
@@ -236,7 +234,7 @@ func (u *promotedUnit) keptPins(ctx context.Context) (pinChoice, error) {
 			return own, err
 		}
 	}
-	own.Versions = run.versions(sameCode && run.hasSameCalls(deployed.Spec, t.Unit.Spec))
+	own.Versions = run.versions(sameCode && run.hasSameCalls(deployed.Spec, u.Unit.Spec))
 	return own, nil
 }
 
@@ -253,7 +251,7 @@ func (u *promotedUnit) upstreamPins(ctx context.Context, own pinChoice) (pinChoi
 	}
 	var choice pinChoice
 	if run != nil { // its Receipt would not do, because a reapply of an older release may have kept that
-		choice = u.choiceOf(run.recorded)
+		choice = u.choiceOf(run.Recorded)
 	}
 	switch {
 	case !theirs.sameDir:
@@ -267,5 +265,5 @@ func (u *promotedUnit) upstreamPins(ctx context.Context, own pinChoice) (pinChoi
 
 // choiceOf returns the choice of versions that the counterpart has run.
 func (u *promotedUnit) choiceOf(v records.Versions) pinChoice {
-	return pinChoice{Pins: driver.Pins{Versions: v, Floor: u.task.lastModules()}, origin: report.Textf("`%s`", u.last.Promotion.Environment)}
+	return pinChoice{Pins: driver.Pins{Versions: v, Floor: u.lastModules()}, origin: report.Textf("`%s`", u.last.Promotion.Environment)}
 }

@@ -1,4 +1,4 @@
-package runner
+package neighbors
 
 import (
 	"slices"
@@ -9,11 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// secretsOfOthers implements driver.Unit.SecretsOfOthers. A job may have a Unit's secrets as soon as Git has its document, and one job may
-// deploy several environments. So all documents of the Project count beside the published ones, except those of the task's own Unit.
-func (w *Session) secretsOfOthers(t Task) (variables []string) {
+// SecretsOfOthers implements driver.Neighborhood. A job may have a Unit's secrets as soon as Git has its document, and one job may
+// deploy several environments. So all documents of the Project count beside the published ones, except those of the run's own Unit.
+func (f finder) SecretsOfOthers() (variables []string) {
 	add := func(name, kind string, spec *document.Node) {
-		if name == t.Unit.Name || kind == "" {
+		if name == f.Unit.Name || kind == "" {
 			return
 		}
 		for _, use := range resource.SecretsOf(kind, spec) {
@@ -22,15 +22,15 @@ func (w *Session) secretsOfOthers(t Task) (variables []string) {
 			}
 		}
 	}
-	state := t.view.State
+	state := f.View.State
 	for _, name := range slices.Concat(state.Names(), state.Blocks.Units()) {
 		if u := state.Unit(name); u != nil {
 			add(name, u.Kind, u.Spec)
 		}
-		kind, spec := w.declared(t, state, name)
+		kind, spec := f.declared(state, name)
 		add(name, kind, spec)
 	}
-	for _, u := range w.projectUnits() {
+	for _, u := range f.projectUnits() {
 		add(u.QualifiedName(), u.Kind, u.Spec)
 	}
 	return variables
