@@ -139,7 +139,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	analyzer := ownership.NewAnalyzer(environments, c.Drivers)
 	documents := &builder.Reader{Store: store, Environments: environments, Analyzer: analyzer, Drivers: c.Drivers, Masker: c.Masker,
 		Log: builder.NewLog(log.emit), Root: work.root, Directory: c.Directory, Work: work.tree, Stdin: c.Stdin, Worktree: work.sources,
-		Commit: c.Controller.Revision, Scaffolding: setup.Checks(), ImageAges: &builder.ImageAges{}}
+		Commit: c.Controller.Revision, Scaffolding: setup.Checks(), ImageAges: &builder.ImageAges{}, Settings: &inputs.SettingsCache{}}
 	// The runner only reads documents. Building a candidate from them needs the runner in turn, to render payloads.
 	executor := runner.New(runner.Config{Settings: c.Settings, Environments: environments, Root: work.root, Repository: webAddress(store),
 		Emit: log.emit, Analyzer: analyzer, ForeignEdits: inputs.NewForeignEdits(documents.NewComparer()),

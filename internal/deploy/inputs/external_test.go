@@ -70,7 +70,7 @@ func TestEditsOfExternalInputs(t *testing.T) {
 	drivers := driver.Registry{"Terraform": optionalFile{analyses: &analyses}}
 	repository := &environment.Repository{Store: store, Work: authored.Follow(snapshot)}
 	analyzer := ownership.NewAnalyzer(repository, drivers)
-	files := inputs.NewComparer(repository, analyzer, drivers)
+	files := inputs.NewComparer(repository, analyzer, drivers, &inputs.SettingsCache{})
 	index := func(revision string) *source.Index {
 		tree, err := analyzer.Index(t.Context(), revision)
 		check(err)

@@ -2,6 +2,7 @@ package inputs
 
 import (
 	"context"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -80,29 +81,46 @@ func settingOf(u Unit, file string) namedSetting {
 	return namedSetting{kind: u.Kind, dir: path.Clean(u.Source.Path), file: file}
 }
 
+// A SettingsCache keeps the setting files that each commit names, because finding them expands all Stacks of all environments. The
+// Comparers of a run share one. Its zero value is empty, and it is safe for concurrent use.
+type SettingsCache struct {
+	byCommit sync.Map // from a revision and a Project's directory to a func() namedSettings
+}
+
 func (c *Comparer) readSettings(trees ...*authored.Tree) namedSettings {
 	named := namedSettings{}
 	for _, tree := range trees {
+		maps.Copy(named, c.namedIn(tree))
+	}
+	return named
+}
+
+// namedIn returns the setting files that the documents of a tree name. The caller must not modify the result.
+func (c *Comparer) namedIn(tree *authored.Tree) namedSettings {
+	read := func() namedSettings {
+		named := namedSettings{}
 		for _, u := range authoredUnits(tree) {
 			for _, file := range c.namedBy(u) {
 				named[settingOf(u, file)] = true
 			}
 		}
+		return named
 	}
-	return named
+	if tree == nil || tree.Revision() == "" {
+		return read()
+	}
+	cached, _ := c.settings.byCommit.LoadOrStore([2]string{tree.Revision(), tree.Home()}, sync.OnceValue(read))
+	once, _ := cached.(func() namedSettings)
+	return once()
 }
 
 // namedAt returns the setting files that the documents of a commit name. A commit that cannot be read has none.
 func (c *Comparer) namedAt(ctx context.Context, revision string) namedSettings {
-	if named, known := c.namedByCommit[revision]; known {
-		return named
-	}
 	commit, err := c.store.SourceSnapshot(ctx, revision)
 	if err != nil {
 		return nil
 	}
-	c.namedByCommit[revision] = c.readSettings(authored.Follow(commit).Of(c.home))
-	return c.namedByCommit[revision]
+	return c.namedIn(authored.Follow(commit).Of(c.home))
 }
 
 // isSetting reports whether any Unit with the kind and source directory of u names a file as a setting. The checkout does not know the

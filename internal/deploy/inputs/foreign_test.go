@@ -5,6 +5,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // otherEnvironment has a direct Unit and a Stack that name var files.
@@ -80,4 +85,44 @@ func unitOf(t *testing.T, kind, text string) inputs.Unit {
 		t.Fatal(err)
 	}
 	return inputs.OfSpec("prod", kind, spec)
+}
+
+// countingModules counts the analyses of its Units.
+type countingModules struct {
+	modules
+	analyses *int
+}
+
+func (d countingModules) Analyze(s driver.Subject) driver.Analysis {
+	*d.analyses++
+	return d.modules.Analyze(s)
+}
+
+func TestComparersShareTheSettingsOfACommit(t *testing.T) {
+	t.Parallel()
+	f, settings := newFixture(t), &inputs.SettingsCache{}
+	compare := func(checkout string, hidden ...string) (foreign bool, analyses int) {
+		repository := &environment.Repository{Store: f.store, Work: authored.Follow(gitstate.EmptySnapshot())}
+		tree, err := repository.TreeAt(t.Context(), checkout)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(hidden) > 0 {
+			tree = tree.Without(hidden...)
+		}
+		drivers := driver.Registry{"Terraform": countingModules{analyses: &analyses}}
+		files := inputs.NewComparer(repository, ownership.NewAnalyzer(repository, drivers), drivers, settings).WithSettingsOf(tree)
+		foreign = files.Same(t.Context(), unitOf(t, "Terraform", "source: {path: app}"), f.first, f.commits["app/dev.tfvars"])
+		return foreign, analyses
+	}
+	_, first := compare(f.first)
+	if foreign, second := compare(f.first); !foreign || second >= first {
+		t.Errorf("the same commit: want a foreign setting and fewer than %d analyses, got %v and %d", first, foreign, second)
+	}
+	if foreign, _ := compare(f.withoutSandbox); foreign {
+		t.Error("another commit: want its own documents to decide")
+	}
+	if foreign, _ := compare(f.first, "deployment/environments/sandbox"); foreign {
+		t.Error("a part of the commit: want its own documents to decide")
+	}
 }

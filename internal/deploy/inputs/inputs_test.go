@@ -111,7 +111,7 @@ func newComparer(t *testing.T, store *gitstate.Store, checkout string) *inputs.C
 	}
 	drivers := driver.Registry{"Terraform": modules{}}
 	repository := &environment.Repository{Store: store, Work: authored.Follow(commit)}
-	return inputs.NewComparer(repository, ownership.NewAnalyzer(repository, drivers), drivers)
+	return inputs.NewComparer(repository, ownership.NewAnalyzer(repository, drivers), drivers, &inputs.SettingsCache{})
 }
 
 func unit(src resource.Source) inputs.Unit { return inputs.Unit{Kind: "Terraform", Source: &src} }

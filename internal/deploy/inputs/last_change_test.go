@@ -48,7 +48,7 @@ func TestLastChange(t *testing.T) {
 			t.Cleanup(func() { _ = store.Close() })
 			drivers := driver.Registry{"Terraform": modules{}}
 			repository := &environment.Repository{Store: store, Work: authored.Follow(gitstate.EmptySnapshot())}
-			files := inputs.NewComparer(repository, ownership.NewAnalyzer(repository, drivers), drivers)
+			files := inputs.NewComparer(repository, ownership.NewAnalyzer(repository, drivers), drivers, &inputs.SettingsCache{})
 
 			got := files.LastChange(t.Context(), unit(c.source).At(gittest.Run(t, dir, "rev-parse", "HEAD")))
 

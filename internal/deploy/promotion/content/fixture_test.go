@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/content"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion/sourceenv"
@@ -187,7 +188,7 @@ func (r *repository) choose(selection resource.PromotionSelection) (string, erro
 	ctx := r.t.Context()
 	e := r.open()
 	environments := e.Inspect.Environments
-	reader := &builder.Reader{ImageAges: &builder.ImageAges{},
+	reader := &builder.Reader{ImageAges: &builder.ImageAges{}, Settings: &inputs.SettingsCache{},
 		Store: environments.Store, Environments: environments, Analyzer: ownership.NewAnalyzer(environments, e.Drivers),
 		Drivers: e.Drivers, Root: r.clone, Directory: r.clone, Work: environments.Work, Inspecting: true}
 	dev, err := environments.Open(ctx, environment.Target{Environment: "dev"})
