@@ -64,8 +64,9 @@ func (r AuthoredReader) Read(env *resource.Environment) Authored {
 	for _, u := range units {
 		a.Units = append(a.Units, AuthoredUnit{AuthoredUnit: u})
 	}
+	templates := map[string]parsedTemplate{}
 	for _, s := range stacks {
-		members, err := r.expand(env, s)
+		members, err := r.expand(env, s, templates)
 		if err != nil {
 			a.Unexpanded[s.Name] = err
 		}
@@ -74,18 +75,38 @@ func (r AuthoredReader) Read(env *resource.Environment) Authored {
 	return a
 }
 
-// expand returns the valid Units of a Stack, and the first error. Those of a stored template have its commit in their source.
-func (r AuthoredReader) expand(env *resource.Environment, s *resource.AuthoredRoot) (units []AuthoredUnit, _ error) {
-	file, spec, err := r.template(env.Name, s)
-	if err != nil {
-		return nil, err
+// A parsedTemplate is a valid template, with the source commit that its stored copy names, or "".
+type parsedTemplate struct {
+	*stack.Template
+	revision string
+}
+
+// parseTemplate returns the template of a Stack. cache has those of the environment's earlier Stacks, by name.
+func (r AuthoredReader) parseTemplate(env string, s *resource.AuthoredRoot, cache map[string]parsedTemplate) (parsedTemplate, error) {
+	name := s.TemplateName()
+	if known, ok := cache[name]; ok {
+		return known, nil
 	}
-	template, err := stack.NewTemplate(file, s.TemplateName(), spec)
+	file, spec, err := r.template(env, s)
+	if err != nil {
+		return parsedTemplate{}, err
+	}
+	template, err := stack.NewTemplate(file, name, spec)
+	if err != nil {
+		return parsedTemplate{}, err
+	}
+	cache[name] = parsedTemplate{template, spec.Path("sourceContext", "revision").Str()}
+	return cache[name], nil
+}
+
+// expand returns the valid Units of a Stack, and the first error. Those of a stored template have its commit in their source.
+func (r AuthoredReader) expand(env *resource.Environment, s *resource.AuthoredRoot, cache map[string]parsedTemplate) (units []AuthoredUnit, _ error) {
+	template, err := r.parseTemplate(env.Name, s, cache)
 	if err != nil {
 		return nil, err
 	}
 	expansion := template.For(env, s.File, s.Name, s.Spec)
-	expansion.Revision = spec.Path("sourceContext", "revision").Str()
+	expansion.Revision = template.revision
 	all, err := expansion.Expand()
 	for _, declared := range all {
 		u, _, invalid := expansion.Authored(declared, all)
