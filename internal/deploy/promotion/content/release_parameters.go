@@ -29,12 +29,14 @@ func (r *release) describeParameters(ctx context.Context, s desired.StackInput, 
 	}
 	earlier := ParametersAt(last.Desired, s.Name)
 	theirs := ParametersAt(r.Source.Desired, s.Name)
+	maps.DeleteFunc(theirs, func(name string, value *document.Node) bool { return sameSettings(earlier[name], value) })
+	if len(theirs) == 0 {
+		return nil
+	}
 	has := ParametersAt(r.Target.Desired, s.Name)
 	gets := ParametersOf(r.Target.Configuration.Parameters(), s.Spec)
 	for _, name := range slices.Sorted(maps.Keys(theirs)) {
-		sourceChanged := !sameSettings(earlier[name], theirs[name])
-		targetKeeps := sameSettings(has[name], gets[name])
-		if !sourceChanged || !targetKeeps {
+		if targetKeeps := sameSettings(has[name], gets[name]); !targetKeeps {
 			continue
 		}
 		if r.hasEffect(s, r.templateOf(r.units[member]), name, theirs[name]) {
