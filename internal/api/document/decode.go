@@ -95,7 +95,8 @@ func (b *fieldBuilder) put(f Field) (replaced bool) {
 }
 
 // maxCachedText is the number of bytes of YAML whose trees are kept. A tree takes about ten times the memory of its text.
-const maxCachedText = 1 << 20
+// The documents of 100 services in 10 environments fit, and a job of the generated workflow reads those three times.
+const maxCachedText = 8 << 20
 
 // recentYAML serves all calls of the process. A run reads the same Project, Environment and Units from several commits and for
 // several checks, and parsing is its largest cost.
