@@ -42,6 +42,11 @@ func plannedHolds(plans []*changeset.Record) []string {
 // HoldLift returns the effect that --lift-hold has on the holds of a view.
 func (a *Applier) HoldLift(view *environment.View) holds.Lift { return a.guards.Lift(view, a.built) }
 
+// AfterLift returns a view without the holds that --lift-hold ends. It writes nothing.
+func (a *Applier) AfterLift(view *environment.View) *environment.View {
+	return view.WithHolds(view.Holds.After(a.HoldLift(view)))
+}
+
 // lift ends the holds that the request lifts, and keeps them for reinstateHolds. It returns the view without them.
 func (p *publication) lift(ctx context.Context, view *environment.View) (*environment.View, error) {
 	view, affected, err := p.op.LiftHolds(ctx, view, p.applier.HoldLift(view))

@@ -36,7 +36,7 @@ func (op *Operation) PlanDeployment(ctx context.Context, d Deployment) ([]report
 	if d.Applier != nil {
 		a = op.Apply.Quiet().DryCopy(d.Applier, view)
 	}
-	origins := view.WithHolds(view.Holds.After(a.HoldLift(view))).Origins()
+	origins := a.AfterLift(view).Origins()
 	in := Input{Request: request, View: d.View, Applier: a, shown: d.Shown,
 		rolledBack: slices.DeleteFunc(origins.Frozen(), func(name string) bool { return !origins.Hold(name).RolledBack })}
 	p, err := op.runDeployment(ctx, in, d)
