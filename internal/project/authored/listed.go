@@ -36,7 +36,7 @@ func listedStacks(t *Tree, dir string) ([]ListedStack, error) {
 	if err != nil {
 		return nil, err
 	}
-	env, err := resource.DecodeEnvironment(file, data, path.Base(home))
+	entries, err := resource.DecodeStackList(file, data, path.Base(home))
 	if err != nil {
 		if belongsToOtherTool(file, data) {
 			return nil, nil
@@ -44,7 +44,7 @@ func listedStacks(t *Tree, dir string) ([]ListedStack, error) {
 		return nil, err
 	}
 	var stacks []ListedStack
-	for _, entry := range env.Document.Path("spec", "stacks").Items() {
+	for _, entry := range entries {
 		stacks = append(stacks, ListedStack{File: file, Name: entry.Str(), Node: impliedStack(entry)})
 	}
 	return stacks, nil
