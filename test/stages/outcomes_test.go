@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -16,6 +17,16 @@ func (m *team) outcomes(environment string) []string {
 		}
 	}
 	return bodies
+}
+
+// saysLiveIn reports whether the comment "Environments" of the last merged pull request says that its change is live in an environment.
+func (m *team) saysLiveIn(environment string) bool {
+	for _, c := range m.github.Comments(m.merged[len(m.merged)-1].number) {
+		if strings.Contains(c.Body, "gitopsctr:environments") && regexp.MustCompile(`(?m)^\| `+environment+` \|.*live`).MatchString(c.Body) {
+			return true
+		}
+	}
+	return false
 }
 
 // checkOutcomes checks each outcome that the last job has written. before are the earlier ones, and atStart the deployments before the job.

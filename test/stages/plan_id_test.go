@@ -64,7 +64,10 @@ var planRows = []planRow{
 		c.approveAll(c.promote(target, "billing"), noFault)
 	}},
 	{name: "a failed neighbour in the source", before: "release legacy v2; break dev/legacy; push; ! converge -e dev --yes",
-		between: func(c *company, _ string) { c.Do("release orders v9; push; ! converge -e dev --yes") }},
+		between: func(c *company, _ string) {
+			c.Do("release orders v9; push; ! converge -e dev --yes")
+			c.judge(c.ledger.Merge(map[string]ledger.Number{"orders": 9, "legacy": 2}), ledger.Job{Environment: source, Disturbed: true})
+		}},
 	{name: "a manual hold in the source", service: "orders", between: func(c *company, _ string) { c.Do("hold -e dev --reason freeze") }},
 	{name: "the rollback of another service in the source", service: "orders", between: func(c *company, _ string) {
 		c.approveAll(c.rollBack(source, "billing"), noFault)

@@ -134,7 +134,7 @@ func (r *reader) heldPromotion() {
 	r.mergeAndPromote(service)
 	r.lift("partner")
 	r.expect(len(r.unpromoted()) == 0, "the release reaches partner")
-	r.expect(last(r.outcomes("partner")) != "", "the pull request says so")
+	r.expect(r.saysLiveIn("partner"), "the pull request says so")
 }
 
 // heldSource merges a release while test is on hold, so that no promotion can bring it before the lift.

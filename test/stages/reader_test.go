@@ -165,11 +165,11 @@ func (r *reader) mergeAndPromote(unit string) {
 	r.checkSaysWhereItRuns(unit)
 }
 
-// checkSaysWhereItRuns checks that the last pull request, which changes a Unit, has an outcome for partner once that runs its change.
+// checkSaysWhereItRuns checks that the last pull request, which changes a Unit, says so once partner runs its change.
 func (r *reader) checkSaysWhereItRuns(unit string) {
 	p := r.merged[len(r.merged)-1]
-	if r.live("partner", serviceOf(unit)) == p.versions[unit] && last(r.outcomes("partner")) == "" {
-		r.falsehood(p.plans["partner"], "partner runs the change, but the comment still has only the plan")
+	if r.live("partner", serviceOf(unit)) == p.versions[unit] && !r.saysLiveIn("partner") {
+		r.falsehood(p.plans["partner"], "partner runs the change, but the pull request does not say so")
 	}
 }
 

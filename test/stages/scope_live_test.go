@@ -64,7 +64,9 @@ func (c *company) faultOf(cell report.Cell, commits []report.Change) string {
 			continue
 		}
 		hasIt := allRun(func(v ledger.Version) bool { return includes(v, before, after, versions[i:i+1]) })
-		mayHaveIt := allRun(func(v ledger.Version) bool { return includes(v, before, after, versions[:i+1]) })
+		mayHaveIt := allRun(func(v ledger.Version) bool {
+			return includes(v, before, after, append(slices.Clip(versions[:i+1]), editsAfter(v, after)))
+		})
 		if fault := c.faultOfState(cell, place.State, hasIt, mayHaveIt); fault != "" {
 			return fmt.Sprintf("the merge of %v after %v is %q: %s", after, before, place.State, fault)
 		}
@@ -88,6 +90,14 @@ func includes(v, before, after ledger.Version, values []ledger.Version) bool {
 		}
 	}
 	return after.Code == before.Code || v.Code >= after.Code
+}
+
+// editsAfter returns a version with the settings of v that are newer than those of a merge. A hotfix may have made them.
+func editsAfter(v, merge ledger.Version) ledger.Version {
+	for line := range v.Settings {
+		v.Settings[line] = max(v.Settings[line], merge.Settings[line])
+	}
+	return v
 }
 
 // faultOfState judges the state of a merge. hasIt is set if its own values run, and mayHaveIt also if those of a later merge do.

@@ -179,7 +179,7 @@ func TestRollbackBesideAWaitingUnit(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t, stackServices).fork(t, 1)
 	c.merge("orders")
-	c.Do("interrupt eu/orders/api; ! promote -e eu --service orders --converge --yes; mend eu/orders/api")
+	c.Do("interrupt eu/orders/api; exits 130 promote -e eu --service orders --converge --yes; mend eu/orders/api")
 	run := c.newRun(formOf("rollback", "environment=eu", "service=orders", "reason=errors", "revision="+c.Revision("v1")), nil)
 	c.runJob(run, "operation=route", "source-branch=main")
 	c.runJob(run, "operation=deliver", "environment=eu", "rollback-revision="+c.JobOutput("rollback-revision"),
