@@ -75,7 +75,7 @@ func (c *company) faultOf(cell report.Cell, commits []report.Change) string {
 	switch {
 	case !allRun(func(v ledger.Version) bool { return v.Code >= named.Code }):
 		return fmt.Sprintf("its cell names %v", named)
-	case cell.Flag == "" && !allRun(func(v ledger.Version) bool { return v.Code == named.Code && v.Code == versions[0].Code }):
+	case cell.Flag == "" && (named.Code != versions[0].Code || !allRun(func(v ledger.Version) bool { return v.Code == named.Code })):
 		return fmt.Sprintf("its cell names %v without a flag, and main has %v", named, versions[0])
 	}
 	return ""

@@ -37,7 +37,8 @@ func (b *Builder) isBuiltLater(ctx context.Context, offer *imageOffer, state *ob
 	}
 	pair := imagePair{u.Name, own, state.Observed.Revision, offer.counterpart.Name, offer.image.Digest(), offer.source.Observed.Revision}
 	if known, ok := b.reader.ImageAges.isLater.Load(pair); ok {
-		return known.(bool), nil
+		isLater, _ := known.(bool)
+		return isLater, nil
 	}
 	built := buildTimes{own: receipt.Run()}
 	if err := b.addPublications(ctx, built, state, u.Name); err != nil {

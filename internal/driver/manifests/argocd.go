@@ -68,10 +68,10 @@ func (d *Driver) observer(u driver.Unit) (*observer, error) {
 
 // sameManifests reports whether a commit of the desired branch has the same manifests for the Unit as the commit being deployed.
 func sameManifests(ctx context.Context, u driver.Unit, revision string) (bool, error) {
-	switch {
-	case revision == "":
+	switch revision {
+	case "":
 		return false, nil
-	case revision == u.DesiredRevision:
+	case u.DesiredRevision:
 		return true, nil
 	}
 	return u.History.SameAt(ctx, revision)

@@ -21,8 +21,11 @@ type Content struct {
 	Authored time.Time
 }
 
-// In Content.Files, LinkTo precedes the target of a symbolic link, and Executable the text of an executable file.
-const LinkTo, Executable = "symbolic link to ", "executable file with "
+// In Content.Files, these precede the target of a symbolic link, and the text of an executable file.
+const (
+	LinkTo     = "symbolic link to "
+	Executable = "executable file with "
+)
 
 // Read returns the content of a commit.
 func (s *Server) Read(revision string) (Content, error) {
