@@ -47,9 +47,7 @@ func (h *hotfix) pickParts(ctx context.Context, name string) (*decision, error) 
 		return nil, err
 	}
 	// The commit of the documents also stands for the template, so that later releases find the fix there.
-	t := h.requested.Template(d.template)
-	hasOtherText := d.text != nil && t != nil && !t.Spec.Has("source") && !hasText(d.text, *t)
-	if !hasOtherText && sameSettings(r.settings(picked), r.settings(h.requested)) {
+	if !h.keepsOtherText(d) && sameSettings(r.settings(picked), r.settings(h.requested)) {
 		d.kept = nil
 	}
 	return d, nil

@@ -15,12 +15,19 @@ import (
 // A Unit may run a template text that no commit has. So this file works on the fields of texts, and not on the lines of files. It repeats
 // the change of a range on a text, and finds out whether a release would take a hotfix back.
 
+// keepsOtherText reports whether a decision keeps a text that differs from the requested one of an inline template.
+func (h *hotfix) keepsOtherText(d *decision) bool {
+	t := h.requested.Template(d.template)
+	isInline := t != nil && !t.Spec.Has("source")
+	return isInline && d.text != nil && !hasText(d.text, *t)
+}
+
 // pickText gives a decision the text that it keeps, with the range's change of that template.
 func (h *hotfix) pickText(ctx context.Context, name string, d *decision) error {
-	t := h.requested.Template(d.template)
-	if d.text == nil || t == nil || t.Spec.Has("source") || hasText(d.text, *t) {
+	if !h.keepsOtherText(d) {
 		return nil
 	}
+	t := h.requested.Template(d.template)
 	if changed, err := h.changesText(ctx, t.Name, h.fork); !changed || err != nil {
 		return err
 	}
